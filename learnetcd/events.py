@@ -7,10 +7,8 @@
 An event is immutable, but the members, requests and messages in it show their current state.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, fields
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
 import learnetcd
 from learnetcd.errors import unknown_name_error
@@ -25,10 +23,10 @@ if TYPE_CHECKING:
 else:
     TraceEvent = object  # for `typing.get_type_hints`, without loading the full edition
 
-# Strings, because `dataclass` looks up a dotted name, which would load the full edition too.
-Member: TypeAlias = "learnetcd.Member"
-Message: TypeAlias = "learnetcd.Message"
-Request: TypeAlias = "learnetcd.Request[Any]"
+# `dataclass` does not evaluate an alias, so these do not load the full edition either.
+type Member = learnetcd.Member
+type Message = learnetcd.Message
+type Request = learnetcd.Request[Any]
 
 __all__ = [
     "AppendRejected",

@@ -11,8 +11,6 @@ A full build takes several minutes. Later builds recompile only what has changed
 changed since the last build on this machine, the result is copied from the user's cache.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import shutil

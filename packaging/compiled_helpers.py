@@ -1,8 +1,8 @@
 """Run-time dataclass support for compiled modules. See `packaging/expand_dataclasses.py`."""
 
-from __future__ import annotations
-
 import dataclasses
+import sys
+from annotationlib import Format, ForwardRef
 from typing import Any
 
 
@@ -27,7 +27,12 @@ class LazyDataclassFields:
         found: dict[str, dataclasses.Field[Any]] = {}
         for parent in reversed(parents):
             found |= parent.__dataclass_fields__  # type: ignore[attr-defined]
-        namespace = {"__annotations__": self.types, **self.defaults}
+        names = vars(sys.modules[kind.__module__])
+        types = {
+            name: ForwardRef(text).evaluate(globals=names, format=Format.FORWARDREF)
+            for name, text in self.types.items()
+        }
+        namespace = {"__annotations__": types, **self.defaults}
         twin: Any = dataclasses.dataclass(type(kind.__name__, (), namespace))
         found |= twin.__dataclass_fields__
         kind.__dataclass_fields__ = found  # type: ignore[attr-defined]

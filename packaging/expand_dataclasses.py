@@ -22,8 +22,6 @@ Some rewrites look for specific source text. If that text changes, the rewrite w
 applying, so the build first calls `unmatched_patterns` and fails if it returns anything.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import re
@@ -51,7 +49,7 @@ REPLACEMENTS = {
     # in `isinstance(x, float)`, is not an annotation.
     r"(?<=[\[:>|,] )float\b(?!(?<=, float)\))|(?<=[\[\"])float\b": "_Any",
     # The v3 gateway can also return streams.
-    r"^Result: TypeAlias = .*": "Result: TypeAlias = _Any",
+    r"^type Result = .*": "type Result = _Any",
     # For `generate_invariant_fork`.
     r"^(from \S+\.invariant import (?:Finding, )?Invariant)$": r"\1, fork_ghost_state",
     # A value annotated as bytes must really be bytes, not merely bytes-like.
@@ -205,7 +203,6 @@ def expand_module(source_module: SourceModule) -> str:
         if isinstance(
             node, ast.Import | ast.ImportFrom | ast.ClassDef | ast.FunctionDef | ast.Assign
         )
-        and getattr(node, "module", "") != "__future__"
     )
     for node in source_module.classes.values():
         edits += generate_class_edits(source_module, node)

@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 import pytest
-from hypothesis import settings
+from hypothesis import find, settings, strategies
 
 from learnetcd.util import compiled, garbage_collection
 from tests.suite import cpu_time, tiers
@@ -46,6 +46,8 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_collection_finish() -> None:
     """Keep the garbage collector from scanning the imported modules and the tests over and over."""
+    # Hypothesis's first run looks for the owners of its random generators, which freezing hides.
+    find(strategies.none(), lambda _: True)
     gc.freeze()
 
 

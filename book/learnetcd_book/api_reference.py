@@ -7,8 +7,6 @@ Griffe reads the source without importing it. The docstrings are Markdown, so th
 as MyST with Sphinx's Python directives, rather than through autodoc, which expects rST.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator

@@ -8,8 +8,6 @@ Paragraphs are copied unchanged, and code cells include their output
 (`learnetcd_lessons.terminal.output`).
 """
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -5,8 +5,6 @@
 Without these files the pages use a plain text area (`theme/work.js`).
 """
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -8,8 +8,6 @@ displays. Neither the build nor the finished book loads fonts, scripts, a search
 else from the internet. A failing cell or a broken link stops the build.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import shutil

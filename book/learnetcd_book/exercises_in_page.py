@@ -14,8 +14,6 @@ The browser preserves the folder between visits (`theme/worker.js`). The folder 
 be exported for `learnetcd lesson start --import` in a terminal, and vice versa.
 """
 
-from __future__ import annotations
-
 import base64
 import io
 import zipfile

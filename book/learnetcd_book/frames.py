@@ -6,8 +6,6 @@
 A page runs the widget's own script, and responds to it from the recording (`theme/book.js`).
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import zlib

@@ -13,8 +13,6 @@ A web worker calls this module (`theme/worker.js`). Requests and replies are JSO
 format that the widget's script sends and displays in a notebook.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

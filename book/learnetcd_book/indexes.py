@@ -13,8 +13,6 @@ Rules and events are extracted from the code, and references from the chapters, 
 complete without manual upkeep.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Iterator
 from importlib import import_module

@@ -4,8 +4,6 @@ It plays a few *beats* (captioned groups of steps), each of which takes a differ
 code. They are found by replaying the chapter's scenes with a tracer, so they cannot be out of date.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

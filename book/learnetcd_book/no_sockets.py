@@ -5,8 +5,6 @@ or threads. In the browser, each such package is replaced by a file containing t
 `STUB_SOURCE`, so that everything else can still be imported.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 
 STUB_FILES = ("trio.py", "httptools.py", "pwd.py")

@@ -7,8 +7,6 @@ use. The kernel consults Pyodide's lock file to load a package when a cell impor
 the notebooks' dependencies are therefore added to the lock file, with their files next to it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import sys

@@ -4,8 +4,6 @@ The page holds the first picture and its graph, so it is complete before Python 
 `theme/playground.js` brings it to life.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Iterator

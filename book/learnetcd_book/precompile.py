@@ -5,8 +5,6 @@ site is built (`python_runtime`). It compiles only the modules that a page impor
 the bytecode of our packages against a hash of the source, and ignores it if the source has changed.
 """
 
-from __future__ import annotations
-
 import json
 import marshal
 import sys

@@ -3,8 +3,6 @@
 A *track* is a sequence of pages with a Continue button: the evening, the chapters or the incidents.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass
 from pathlib import Path

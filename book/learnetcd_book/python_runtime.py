@@ -9,8 +9,6 @@ The simulator, sessions and pictures need only the standard library. The one oth
 page gets is PyYAML, with which a kubeadm node reads its manifests.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import json

@@ -11,8 +11,6 @@ A scene with captions opens at the beat that shows its claim. Any other opens at
 its first note describes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 

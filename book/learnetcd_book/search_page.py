@@ -4,8 +4,6 @@
 way as `learnetcd_lessons.search.index`. Both are scripts, so they also load from a local file.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator

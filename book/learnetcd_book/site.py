@@ -8,8 +8,6 @@ notebook, the lectures' slides, the PDF, and Python in the browser, which makes 
 capable as a notebook's. The pages load nothing from outside the folder.
 """
 
-from __future__ import annotations
-
 import shutil
 from argparse import Namespace
 from functools import partial

@@ -3,8 +3,6 @@
 Chapters and scenes take most of a build's time, so each of them is a job of its own (`workspace`).
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from functools import partial

@@ -3,8 +3,6 @@
 `theme/worker.js` calls these functions, and `theme/snapshot.js` explains the snapshots.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 

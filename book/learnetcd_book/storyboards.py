@@ -4,8 +4,6 @@ A *storyboard* says how the stage presents a run: its picture, captions and goal
 holds only the run, so a page sends the storyboard with it.
 """
 
-from __future__ import annotations
-
 from dataclasses import astuple, replace
 from typing import Any
 

@@ -7,8 +7,6 @@
 The slides are finished pages, so they go straight into the built site, past Sphinx.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 from pathlib import Path

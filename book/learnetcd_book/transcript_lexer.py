@@ -1,7 +1,5 @@
 """A Sphinx extension that highlights transcripts. Pygments' `console` doesn't know `Ann$`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from pygments.lexer import RegexLexer, bygroups  # type: ignore[import-untyped]

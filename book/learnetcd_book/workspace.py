@@ -7,8 +7,6 @@ A job runs again only if its inputs have changed. A change to learnetcd itself, 
 summary of any chapter, can affect every page, and therefore empties the workspace.
 """
 
-from __future__ import annotations
-
 import fcntl
 import shutil
 import sys

@@ -43,8 +43,6 @@ Knossos it matches any value.
 Source: Jepsen's and Knossos' histories; Porcupine's models of a register, of etcd and of a map.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import Enum

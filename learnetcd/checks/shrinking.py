@@ -17,8 +17,6 @@ removed together. Even so, the result may not be the shortest possible run.
 Source: Zeller and Hildebrandt, "Simplifying and isolating failure-inducing input" (2002).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations

@@ -1,7 +1,5 @@
 """`learnetcd bench`: import and run the selected benchmark."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from learnetcd.cli.entry_point import import_handler

@@ -11,8 +11,6 @@ The exit code is 1 if a mutant survives, an invariant is violated, a record is l
 not demonstrate its claim.
 """
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from collections.abc import Sequence

@@ -6,8 +6,6 @@
 A run with too few killed leaders or acknowledged writes proves nothing, and its output says so.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 import tempfile

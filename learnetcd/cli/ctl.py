@@ -3,8 +3,6 @@
 The v2 and v3 clients are imported on demand, so that a command loads only the one that it uses.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import sys

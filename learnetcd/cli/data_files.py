@@ -1,7 +1,5 @@
 """`learnetcd replay PATH`: describe a real data directory, WAL or snapshot."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from learnetcd.util.platforms import shell_command

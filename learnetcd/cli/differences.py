@@ -10,8 +10,6 @@ Each difference is documented in the source, in a docstring paragraph or comment
 With `--markdown`, it prints the list that the site's manual shows.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import textwrap

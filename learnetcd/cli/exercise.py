@@ -9,8 +9,6 @@
 Exit code 0 if your code does the same as the reference in all runs, 1 if not.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from pathlib import Path
 

@@ -9,8 +9,6 @@ Errors go to the terminal until the server log is open. After that they go to th
 because the user may no longer be at the terminal.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

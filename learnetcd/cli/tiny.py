@@ -1,7 +1,5 @@
 """`learnetcd tiny`: run the tiny edition, which parses its own flags."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.tiny.__main__ import main

@@ -6,8 +6,6 @@
 See `learnetcd.client.client` for a description of each method.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from typing import Protocol
 

@@ -13,8 +13,6 @@ A failed request raises a subclass of `ClientError`. The `results` module descri
 Source: etcd's Documentation/v2/api.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from copy import copy
 from typing import Self

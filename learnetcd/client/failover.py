@@ -16,8 +16,6 @@ retries a write on the next member unless it creates or deletes a key, so the wr
 twice. The Python client retries a write only if no member could have received it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, suppress
 from functools import partial

@@ -9,8 +9,6 @@ attempts a TLS handshake with the same address. If the handshake succeeds, the U
 scheme and retrying is pointless.
 """
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import AsyncIterator, Mapping
 from contextlib import asynccontextmanager

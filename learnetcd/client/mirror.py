@@ -15,8 +15,6 @@ partitioned from the cluster sends no events, so the watch switches to the next 
 silence (see `watch`).
 """
 
-from __future__ import annotations
-
 from typing import Self
 
 import trio

@@ -10,8 +10,6 @@ expects. Leases, and the keys of the recipes, are all renewed by this loop.
 Source: etcd 3.4 clientv3/lease.go.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Awaitable, Callable
 from math import inf

@@ -11,8 +11,6 @@ Retrying it may apply it twice, and a program that abandons it may later find th
 Source: etcd 3.4 store/event.go, store/node_extern.go (the JSON), error/error.go (the codes).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any

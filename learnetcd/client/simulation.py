@@ -1,7 +1,5 @@
 """What the client and the recipes need to know about a simulation, so that its runs repeat."""
 
-from __future__ import annotations
-
 from random import Random, SystemRandom
 
 from learnetcd.util.seeded_random import seeded_random

@@ -27,8 +27,6 @@ request or reported as compacted.
 Source: etcd's Documentation/v2/api.md, "Watch from cleared event index".
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from math import inf
 from typing import Self

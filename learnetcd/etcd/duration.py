@@ -3,8 +3,6 @@
 Source: Go's package time, ParseDuration and Duration.String.
 """
 
-from __future__ import annotations
-
 import re
 
 _SECOND_NS = 10**9

@@ -1,7 +1,5 @@
 """Checks of the arguments that programs pass. Each returns the value or raises `UserError`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from numbers import Real
 from typing import SupportsIndex, TypeAlias

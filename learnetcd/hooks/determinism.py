@@ -1,7 +1,5 @@
 """Determinism: removing the chance that trio and Python would add to a program's run."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Iterator, MutableSequence
 from contextlib import ExitStack, contextmanager

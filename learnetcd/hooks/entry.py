@@ -1,7 +1,5 @@
 """Log entries and changes of keys, as plain values."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

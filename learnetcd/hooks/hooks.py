@@ -3,11 +3,9 @@
 Source: `trio.abc.Instrument`. Unlike an instrument, a hook may change what it observes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
-from inspect import iscoroutinefunction, isfunction, isgeneratorfunction, signature
+from inspect import iscoroutinefunction, isfunction, isgeneratorfunction
 from typing import Any, TypeAlias
 from weakref import WeakSet
 
@@ -15,6 +13,7 @@ from learnetcd import events
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.events import Event
 from learnetcd.hooks import notebook
+from learnetcd.util.signatures import signature
 
 EventTypes: TypeAlias = frozenset[type[Event]]
 

@@ -1,7 +1,5 @@
 """What a cluster needs to know about the notebook in which it runs, if there is one."""
 
-from __future__ import annotations
-
 import sys
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """Results that are text for people, and that a notebook displays as such."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

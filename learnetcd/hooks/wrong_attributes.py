@@ -1,7 +1,5 @@
 """The error for an attribute that a cluster, one of its parts or an event does not have."""
 
-from __future__ import annotations
-
 from learnetcd.errors import did_you_mean
 
 ELSEWHERE = {

@@ -1,7 +1,5 @@
 """The notes about Kubernetes in earlier recordings, which have a sentence but no data."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

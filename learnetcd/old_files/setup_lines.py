@@ -4,8 +4,6 @@ corrections on, knob atomic_install on      are dropped
 corrections off, knob atomic_install off    are errors, unless the scene has `engine 1`
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.errors import UserError

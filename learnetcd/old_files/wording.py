@@ -8,8 +8,6 @@ Unlike a quoted trace sentence, a state line or a result is always checked. When
 phrases is reworded, it needs a row here, so that stored scenes and lectures keep passing.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

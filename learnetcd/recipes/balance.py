@@ -19,8 +19,6 @@ requests to the same instance. nginx calls this smooth weighted round robin.
 `examples/round_robin.py` demonstrates the recipe with real sockets and processes.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import inf
 

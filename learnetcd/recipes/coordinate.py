@@ -20,8 +20,6 @@ So does a cancelled party that cannot reach the cluster within 5 s. If either ha
 it passed, its next call joins the next round.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 

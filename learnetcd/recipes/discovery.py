@@ -16,8 +16,6 @@ event. If you need the current list, use a linearizable read (`client.files(...,
 which a partitioned member cannot serve.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 

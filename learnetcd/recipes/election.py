@@ -21,8 +21,6 @@ On v3, the election uses the same queue of keys as `etcdctl elect` (`wait_queue`
 To track which programs in the group are running, register them and keep a mirror (`discovery`).
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 

@@ -25,8 +25,6 @@ On v3, the lock uses the same queue of keys as `etcdctl lock` (`wait_queue`). Li
 Source: M. Kleppmann, "How to do distributed locking" (2016), for fencing tokens.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 

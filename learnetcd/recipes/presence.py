@@ -23,8 +23,6 @@ process is merely paused. A lock owner therefore adds a random token to the valu
 Source: etcd's Documentation/v2/api.md, "Refreshing key TTL".
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import asynccontextmanager, suppress

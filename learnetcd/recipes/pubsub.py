@@ -16,8 +16,6 @@ does not track which messages each subscriber has read. The recipe is suitable f
 second, but not for a hundred thousand.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncGenerator
 
 from learnetcd.client import AnyClient, HistoryCompactedError, Node

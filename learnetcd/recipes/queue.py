@@ -20,8 +20,6 @@ an email that is sent before the note is written may be sent twice. No queue can
 Job numbers are not consecutive, because they are cluster-wide indexes.
 """
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager, suppress
 from dataclasses import dataclass

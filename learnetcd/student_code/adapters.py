@@ -20,8 +20,6 @@ Left out: joint configurations in `advance_commit` and `serve_read`, and leases.
 handles those, so your functions can ignore them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import lru_cache, partial

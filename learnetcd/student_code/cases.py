@@ -19,8 +19,6 @@ the small scope hypothesis (Jackson, "Software Abstractions", 2006).
 Inputs that Raft rules out are omitted, because a correct function may rely on Raft's invariants.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from itertools import combinations, combinations_with_replacement, product
 

@@ -22,8 +22,6 @@ simulator's. `read_log` receives one file at a time, and a torn write leaves a p
 rather than an arbitrary subset of its sectors, because a lesson's small records fit in one sector.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 

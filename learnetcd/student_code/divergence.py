@@ -11,8 +11,6 @@ Scenes and random runs are tried first, because they show how the difference ari
 `cases` covers the small inputs that no run produced.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -6,8 +6,6 @@
 The table in `parts` assigns these helpers to the functions that a student can replace.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -9,9 +9,6 @@ member. Any other functions are treated as your helpers, and the remaining parts
 implementation.
 """
 
-from __future__ import annotations
-
-import inspect
 import sys
 from collections.abc import Callable, Mapping
 from pathlib import Path
@@ -24,6 +21,7 @@ from learnetcd.student_code.parts import FUNCTIONS, PARTS
 from learnetcd.util.blame import error_text, last_line
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.loop_guard import LoopGuard
+from learnetcd.util.signatures import signature
 from learnetcd.util.text import join_with_and, read_text
 
 
@@ -109,11 +107,11 @@ def _find_part_functions(path: Path, names: Mapping[str, object]) -> dict[str, F
 
 def _check_arguments(path: Path, yours: FunctionType, ours: Callable[..., object]) -> None:
     """Check that a function accepts the same number of arguments as the reference."""
-    wanted = inspect.signature(ours)
+    wanted = signature(ours)
     required = [p for p in wanted.parameters.values() if p.default is p.empty]
     try:  # callers may pass the optional arguments, or omit them
-        inspect.signature(yours).bind(*wanted.parameters)
-        inspect.signature(yours).bind(*required)
+        signature(yours).bind(*wanted.parameters)
+        signature(yours).bind(*required)
     except TypeError:
         line = yours.__code__.co_firstlineno
         arguments = ", ".join(str(p).split(":")[0] for p in wanted.parameters.values())

@@ -11,8 +11,6 @@ violation, just as when one of our members detects that its own state is impossi
 memory, so `trial` also runs your file in a separate process.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

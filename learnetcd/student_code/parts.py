@@ -17,8 +17,6 @@
 between it and yours.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache, partial
 from types import UnionType

@@ -8,8 +8,6 @@ A run's only purpose is to call a member's parts with as many different inputs a
 checks no invariants; the swarm (`learnetcd check swarm`) does that, with many more kinds of faults.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind

@@ -1,7 +1,5 @@
 """What a learner's Ready loop is given: a batch of work, and the member that does it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

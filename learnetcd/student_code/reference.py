@@ -6,8 +6,6 @@ it out yourself, read only the docstrings, which `learnetcd exercise --stub` pri
 fill in.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft import quorum as counting
 from learnetcd.etcd.raft import send_after_sync
 from learnetcd.etcd.raft.config import PROFILES

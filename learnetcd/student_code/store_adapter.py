@@ -7,8 +7,6 @@
 Left out: directories and TTLs, which our own code handles.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.etcd.member import namespace

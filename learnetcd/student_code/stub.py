@@ -4,13 +4,12 @@ A stub is generated from the reference's signatures and docstrings and from the 
 arguments, so the exercise can never contradict the reference.
 """
 
-from __future__ import annotations
-
 import ast
 import dataclasses
 import inspect
 import re
 import textwrap
+from annotationlib import Format, get_annotations
 
 from learnetcd.student_code import values
 from learnetcd.student_code.parts import Part
@@ -62,8 +61,10 @@ def mentioned_names(text: str) -> list[str]:
 
 def nested_types(name: str) -> list[str]:
     """Return the value types nested in the named one, such as `Entry` in `Follower`."""
-    field_types = getattr(getattr(values, name), "__annotations__", {})
-    return mentioned_names(" ".join(field_types.values()))
+    kind = getattr(values, name)
+    if not isinstance(kind, type):
+        return []
+    return mentioned_names(" ".join(get_annotations(kind, format=Format.STRING).values()))
 
 
 def fields_of(name: str) -> list[str]:

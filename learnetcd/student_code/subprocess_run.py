@@ -12,8 +12,6 @@ Its result goes to a second file, where printed output can't corrupt it.
 Left out: protection against malicious code, since this is your own file on your own machine.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -9,8 +9,6 @@ includes an operation that never finishes: when the time limit expires, a watchd
 that was running.
 """
 
-from __future__ import annotations
-
 import faulthandler
 import json
 import re

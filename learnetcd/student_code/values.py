@@ -11,8 +11,6 @@ Indexes start at 1, as in the paper, so entry i of a log is `log[i - 1]`. Index 
 denotes the position before the first entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass  # not fast_dataclass: these must really be frozen
 

@@ -4,8 +4,6 @@ POST /v3/kv/range    {"key":"YQ=="}              200  {"header":{...},"kvs":[...
 POST /v3/watch       {"create_request":{...}}    200  {"result":{...}}, one line for each
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from contextlib import suppress

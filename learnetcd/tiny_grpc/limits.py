@@ -6,8 +6,6 @@ are already in flight can exceed it a little.
 Differs: there is no NOSPACE alarm to disarm. Writes succeed again once a compaction has made room.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import groupby

@@ -6,8 +6,6 @@
 `loop_guard` raises `EndlessLoop`.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import Counter
 from collections.abc import Container, Mapping, Sequence

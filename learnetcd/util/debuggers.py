@@ -4,8 +4,6 @@ Nearly every Python debugger is built on `bdb`, as pdb and IPython's are, or on 
 (VS Code, JupyterLab) and PyCharm's are. Finding one imports neither module.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext

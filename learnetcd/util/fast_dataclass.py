@@ -14,8 +14,6 @@ Equality, hashing, `repr` and `replace` work as usual. Under `python -X dev`, th
 `dataclass`. Use the standard one for classes that users create or subclass.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from dataclasses import dataclass

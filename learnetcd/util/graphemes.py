@@ -9,8 +9,6 @@ Python have only the standard library.
 Left out: prepended signs, and Indic conjuncts, which are still legible after a cut.
 """
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 from itertools import accumulate

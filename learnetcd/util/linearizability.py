@@ -33,12 +33,10 @@ Source: Wing and Gong, Testing and Verifying Concurrent Objects, 1993; Lowe, Tes
 Linearizability, 2017, for the memoization and the list with undo.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from learnetcd.errors import UserError
 
@@ -68,10 +66,7 @@ class Impossible(Enum):
 
 IMPOSSIBLE = Impossible.IMPOSSIBLE
 
-State = TypeVar("State", bound=Hashable)
-Operation = TypeVar("Operation", bound=Timed)
-
-Model = Callable[[State, Operation], State | Impossible]
+type Model[State: Hashable, Operation: Timed] = Callable[[State, Operation], State | Impossible]
 """Returns the state after an operation. An operation without a response is always possible."""
 
 

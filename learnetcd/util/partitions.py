@@ -1,7 +1,5 @@
 """Cuts: a partition of the network as text, such as `1|23`, and as the links that it breaks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from itertools import combinations, product

@@ -10,8 +10,6 @@ because a browser lacks them, and because every command imports this module.
 Left out: terminals, which `learnetcd_tui` handles.
 """
 
-from __future__ import annotations
-
 import _thread
 import os
 import select

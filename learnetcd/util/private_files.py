@@ -1,7 +1,5 @@
 """Files that only their owner can read, because they may hold secrets or a real server's values."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -9,8 +9,6 @@ A long loop that an interactive view may run calls `checkpoint` instead, which l
 its progress and cancel it.
 """
 
-from __future__ import annotations
-
 import sys
 import threading
 from collections.abc import Callable, Iterable, Iterator, Sized

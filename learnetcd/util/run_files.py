@@ -1,7 +1,5 @@
 """The files in which runs are saved: their names, and how to recognize the tiny edition's."""
 
-from __future__ import annotations
-
 from codecs import BOM_UTF8
 from collections.abc import Callable, Collection
 from contextlib import suppress

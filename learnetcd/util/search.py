@@ -4,8 +4,6 @@ An item matches if every word of the query occurs in its name, keywords or descr
 punctuation are ignored: `no-op`, `noop` and `No-Op` find the same items.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from typing import Protocol

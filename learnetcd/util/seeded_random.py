@@ -1,7 +1,5 @@
 """The source of random numbers of a simulated program, which makes its runs repeat."""
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from random import Random
 

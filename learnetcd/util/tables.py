@@ -5,8 +5,6 @@ members  quorum  failures tolerated
 3        2       1
 """
 
-from __future__ import annotations
-
 import re
 from itertools import zip_longest
 from textwrap import wrap

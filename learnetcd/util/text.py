@@ -12,8 +12,6 @@ Left out: encoding detection. A file that is not UTF-8 is rejected. The error gi
 advice to convert it, which would ruin a backup that was given by mistake.
 """
 
-from __future__ import annotations
-
 import codecs
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Setting a thread's trace function, also under an editor's debugger."""
 
-from __future__ import annotations
-
 import sys
 from typing import TYPE_CHECKING
 

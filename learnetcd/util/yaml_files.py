@@ -18,8 +18,6 @@ Left out: the errors for `.inf` and `.nan`, which stay strings, and for a value 
 tag.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from base64 import b64decode

@@ -1,7 +1,5 @@
 """The sentences for the conditions of Raft's rules, which Why and Code show in both editions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.util.text import join_with_and

@@ -4,8 +4,6 @@ They describe correct Raft. The full edition says when a rule is off, and the ti
 only for code that nobody has edited.
 """
 
-from __future__ import annotations
-
 from learnetcd.view_model.model.reason import Reason
 
 # Elections

@@ -1,7 +1,5 @@
 """The parts of a member, and what the picture Inside says of them, in both editions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.util.text import member_name

@@ -1,7 +1,5 @@
 """The view model as JSON, for the browser."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from itertools import pairwise, zip_longest

@@ -1,7 +1,5 @@
 """The pictures that a view can show: their names, their titles, and the order of Tab."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.view_model.model.board import Board

@@ -6,8 +6,6 @@
 `Stage` has the same methods for looking and moving, so a view draws either in the same way.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

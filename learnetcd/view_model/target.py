@@ -3,8 +3,6 @@
 Target("member", member=1)      Target("entry", member=2, index=3)      Target("step", index=7)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any

@@ -11,8 +11,6 @@
 An ID in the output stands for whichever ID is really printed, there and from then on.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

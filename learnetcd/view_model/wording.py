@@ -7,8 +7,6 @@ Each edition decides by itself which is true: the full one from trace events, an
 comparing states. See the `captions` of `stepping/stage` and of `tiny_stepper`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from learnetcd.util.text import describe_entries, member_name

@@ -5,8 +5,6 @@
 --url https://example.edu/raft/         a proxy or a tunnel forwards this to 127.0.0.1:8000
 """
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Find the available lectures: the built-in ones, the chapters, the scenes, and your own files."""
 
-from __future__ import annotations
-
 from functools import cache
 from importlib.resources import files
 from pathlib import Path

@@ -8,8 +8,6 @@ record includes the lecture's text, so both terminals use the same version even 
 changed. It contains counts but no names.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import time

@@ -6,8 +6,6 @@ Recordings are written when the lecturer quits. A scene without answers is not s
 lecture itself reproduces the same run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path

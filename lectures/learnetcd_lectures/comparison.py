@@ -8,8 +8,6 @@ The answers are read from the class records on this machine and from recordings,
 that the lecturer saved (`w`) or received from a colleague.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -6,8 +6,6 @@ A card's points are styled on the projector and on slides. All other text only l
 'Call fsync first, 2**10 or 2**20 times'
 """
 
-from __future__ import annotations
-
 import re
 from typing import Literal, NamedTuple
 

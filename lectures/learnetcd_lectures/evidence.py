@@ -11,8 +11,6 @@ A scene can also list the messages that a caption is about. A lecture has only t
 Only an author's words are searched. A generated caption already has its messages as subjects.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import combinations
 

@@ -4,8 +4,6 @@
 or the options' wording reveal the answer, only the author can help, and gets a warning.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

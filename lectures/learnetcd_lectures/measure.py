@@ -8,8 +8,6 @@ have received the previous one, so its latency includes the server's pause (`PAU
 Left out: time spent in the browsers, the hall's wireless network, and the presenter view.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import time

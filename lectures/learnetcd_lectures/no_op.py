@@ -5,8 +5,6 @@ during a write, that write would then never commit, which is not what etcd does.
 shows the no-op as a single beat (`stage/captions/no_op.py`).
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.session import table_runs

@@ -1,7 +1,5 @@
 """What a class must know to resume from the records of earlier releases."""
 
-from __future__ import annotations
-
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.room import Room
 

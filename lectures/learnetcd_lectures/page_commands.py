@@ -11,8 +11,6 @@
 A page can act only on the simulated cluster. It cannot open or save a file, or use the prompt.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass

@@ -9,8 +9,6 @@ An uppercase address needs fewer squares, so each can be larger. URLs are case-i
 path, so this is safe for an address without one.
 """
 
-from __future__ import annotations
-
 from functools import cache
 from io import StringIO
 from urllib.parse import urlsplit

@@ -9,8 +9,6 @@ pages insert it as text and the browser runs only scripts from this server.
 Source: W3C, Content Security Policy Level 3; RFC 6265 (cookies).
 """
 
-from __future__ import annotations
-
 import gzip
 import re
 from functools import cache

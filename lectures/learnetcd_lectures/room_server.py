@@ -35,8 +35,6 @@ pages, and a program can vote repeatedly by requesting new cookies.
 Source: the HTML standard, §9.2 (server-sent events); RFC 1951 and 1952 (deflate, gzip).
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

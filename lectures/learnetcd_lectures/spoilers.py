@@ -19,8 +19,6 @@ They are removed from the data, so the projector, the phones and the terminal al
 questions hide the whole picture (`QuestionPart.hides_picture`).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from learnetcd.stepping.session.session import Session

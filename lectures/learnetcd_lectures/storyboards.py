@@ -8,8 +8,6 @@ apply wherever the lecture runs like the scene and has none of its own.
 which a run differs from it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import takewhile

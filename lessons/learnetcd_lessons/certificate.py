@@ -13,8 +13,6 @@ first format did not embed them, and is verified with the first edition's titles
 Left out: proof of identity. There is no way to compute who wrote a solution.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping

@@ -2,11 +2,9 @@
 
 import os
 import sys
-import urllib.error
-import urllib.request
-from contextlib import suppress
 from pathlib import Path
 
+from tests.support.openers import ANY_STATUS_OPENER
 from tests.support.paths import ROOT
 from tests.support.waiting import TIMEOUT_S, wait_until
 
@@ -24,8 +22,7 @@ def isolated_environment(folder: Path) -> dict[str, str]:
 
 def wait_until_responding(url: str, timeout_s: float = TIMEOUT_S) -> None:
     def responds() -> bool:
-        with suppress(urllib.error.HTTPError):
-            urllib.request.urlopen(url, timeout=TIMEOUT_S).close()
+        ANY_STATUS_OPENER.open(url, timeout=TIMEOUT_S).close()
         return True
 
     wait_until(responds, "JupyterLab does not start", ignoring=OSError, timeout_s=timeout_s)

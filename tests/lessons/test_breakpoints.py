@@ -2,6 +2,7 @@
 
 import inspect
 import sys
+from annotationlib import Format, get_annotations
 
 import pytest
 
@@ -119,6 +120,10 @@ def test_a_loop_that_waits_for_itself_is_reported_at_its_line(tmp_path):
 
 def test_an_editor_can_complete_whatever_a_lesson_returns():
     methods = inspect.getmembers(Lesson, inspect.isfunction)
-    types = {name: one.__annotations__["return"] for name, one in methods if name[0] != "_"}
+    types = {
+        name: get_annotations(one, format=Format.STRING)["return"]
+        for name, one in methods
+        if name[0] != "_"
+    }
     assert types["my_cluster"] == "TinyCluster"
     assert not {"object", "Any"} & set(types.values())

@@ -3,8 +3,6 @@
 `test_shipped_runs.py` applies this lint to the runs that it builds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS

@@ -25,7 +25,8 @@ from learnetcd.etcd.storage.tail import SECTOR
 from learnetcd.views.data_files.contents import read_data_files
 from learnetcd.views.data_files.paths import locate, numbers_in_name
 from learnetcd.views.data_files.verdict import headline
-from tests.support.processes import OPENER, REAL, Process, environment
+from tests.support.openers import OPENER
+from tests.support.processes import REAL, Process, environment
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 FAST = ("--heartbeat-interval=5", "--election-timeout=25", "--unsafe-no-fsync")

@@ -22,7 +22,8 @@ from learnetcd.stepping.prompt.cluster.endpoints import client_url
 from learnetcd.stepping.simulator.decisions import LoseData, SaveBackup
 from learnetcd.stepping.simulator.world import World
 from tests.stepping.prompt.cluster import outcomes
-from tests.support.processes import OPENER, REAL, Process, environment, url_of
+from tests.support.openers import OPENER
+from tests.support.processes import REAL, Process, environment, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 PORTS = range(2379, 2389)

@@ -9,8 +9,8 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.view_model.transcript_format import MEMBER_TERMINAL, Step, match_output
+from tests.support.openers import OPENER
 from tests.support.processes import (
-    OPENER,
     Process,
     environment,
     free_ports,

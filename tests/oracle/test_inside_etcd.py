@@ -10,7 +10,8 @@ from contextlib import closing
 import pytest
 
 from learnetcd.views.figures.database_pages import draw_pages, used_pages
-from tests.support.processes import OPENER, OURS, PATIENT_V3, REAL, Process, environment
+from tests.support.openers import OPENER
+from tests.support.processes import OURS, PATIENT_V3, REAL, Process, environment
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 PAGE_BYTES = 4096

@@ -12,7 +12,6 @@ import subprocess
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
-from urllib.request import urlopen
 
 import pytest
 
@@ -22,6 +21,7 @@ from learnetcd_lessons.content.unnumbered import RUN
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.oracle.members import Members
 from tests.oracle.terminals import MismatchError, Typist
+from tests.support.openers import OPENER
 from tests.support.processes import OURS, REAL, Process, environment
 from tests.support.waiting import TIMEOUT_S, wait_until
 
@@ -186,7 +186,7 @@ def test_only_concurrent_writes_share_fsyncs(folder: Path):
     """C16: this is why many clients get more throughput than one."""
 
     def request(path: str, data: bytes | None = None) -> str:
-        with urlopen(url + path, data, TIMEOUT_S) as response:
+        with OPENER.open(url + path, data, TIMEOUT_S) as response:
             return response.read().decode()
 
     def fsyncs() -> int:

@@ -4,7 +4,6 @@ import json
 import re
 import subprocess
 from pathlib import Path
-from urllib.error import HTTPError
 
 import grpc
 import pytest
@@ -19,7 +18,8 @@ from tests.etcd.server.monitored import (
     wait_for,
     wait_for_values,
 )
-from tests.support.processes import OPENER, OURS, REAL, Process, environment
+from tests.support.openers import ANY_STATUS_OPENER
+from tests.support.processes import OURS, REAL, Process, environment
 from tests.support.waiting import TIMEOUT_S
 
 LAZILY_CREATED_METRICS = re.compile(r"_sent_failures_|_disconnected_|_store_\w+_failed_|v3\w+pb")
@@ -55,11 +55,7 @@ def test_health_checks_under_an_alarm(command, folder: Path):
     server = Process(command, folder / "data", "--quota-backend-bytes=100000", name="n1")
 
     def health(query: str) -> tuple[int, str]:
-        try:
-            response = OPENER.open(f"{server.url}/health{query}", timeout=TIMEOUT_S)
-        except HTTPError as error:
-            response = error
-        with response:
+        with ANY_STATUS_OPENER.open(f"{server.url}/health{query}", timeout=TIMEOUT_S) as response:
             return response.status, json.load(response)["health"]
 
     try:

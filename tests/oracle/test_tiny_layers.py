@@ -7,7 +7,8 @@ from contextlib import closing, suppress
 from difflib import unified_diff
 
 from tests.oracle.test_prompt import TIME_LIMIT_S, has_lines, wait_for
-from tests.support.processes import OPENER, PATIENT_V2, REAL, environment, free_ports, url_of
+from tests.support.openers import OPENER
+from tests.support.processes import PATIENT_V2, REAL, environment, free_ports, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.cluster import TINY
 

@@ -7,14 +7,14 @@ import re
 import signal
 import subprocess
 from base64 import b64encode
-from urllib.error import HTTPError
 from urllib.request import Request
 
 import pytest
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
 from tests.etcd.etcdctl.running import CTL, environment, run_in_process
-from tests.support.processes import OPENER, OURS, PATIENT_V3, REAL, Process
+from tests.support.openers import ANY_STATUS_OPENER
+from tests.support.processes import OURS, PATIENT_V3, REAL, Process
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 MORE_THAN_A_LEADER_KEEPS = 5_600
@@ -281,14 +281,11 @@ class GatewayClient:
 
     def post(self, path, body, headers):
         request = Request(f"{self.url}/v3/{path}", json.dumps(body).encode(), headers)
-        try:
-            with OPENER.open(request) as response:
-                payload = json.loads(response.read())
-        except HTTPError as error:
-            with error:
-                return error.code, json.loads(error.read())
-        payload["header"] = payload["header"]["revision"]
-        return 200, payload
+        with ANY_STATUS_OPENER.open(request) as response:
+            payload = json.load(response)
+        if response.status == 200:
+            payload["header"] = payload["header"]["revision"]
+        return response.status, payload
 
 
 @pytest.mark.parametrize("seed", range(3))

@@ -30,7 +30,8 @@ from tests.stepping.simulator.timing import (
     Outcome,
     simulate,
 )
-from tests.support.processes import OPENER, Process, free_ports, url_of
+from tests.support.openers import OPENER
+from tests.support.processes import Process, free_ports, url_of
 from tests.support.waiting import wait_until
 
 

@@ -9,7 +9,8 @@ from contextlib import suppress
 import yaml
 
 from learnetcd.stepping.prompt.kubeadm import pki
-from tests.support.processes import OPENER, environment, free_ports
+from tests.support.openers import OPENER
+from tests.support.processes import environment, free_ports
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 ADDRESS = "10.0.0.10"

@@ -7,7 +7,8 @@ from contextlib import suppress
 import yaml
 
 from tests.real_kubernetes.programs import apiserver
-from tests.support.processes import OPENER, OURS, Process, environment, free_ports
+from tests.support.openers import OPENER
+from tests.support.processes import OURS, Process, environment, free_ports
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 ADDRESS = "192.0.2.1"

@@ -16,6 +16,7 @@ from learnetcd.etcd.server.secure.certificates import (
     make_authority,
     make_certificate,
 )
+from tests.support.openers import CloseErrors
 from tests.support.processes import FAST_PASSWORDS, environment, free_ports, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 
@@ -85,7 +86,9 @@ def client_context(cert_name: str = "", authority: str = "ca") -> ssl.SSLContext
 
 
 def opener() -> OpenerDirector:
-    return build_opener(ProxyHandler({}), HTTPSHandler(context=client_context("client")))
+    return build_opener(
+        ProxyHandler({}), CloseErrors, HTTPSHandler(context=client_context("client"))
+    )
 
 
 class SecureCluster:

@@ -26,10 +26,10 @@ from pathlib import Path
 from random import choice
 from tempfile import TemporaryDirectory, gettempdir
 from typing import Any
-from urllib.error import HTTPError
 from urllib.parse import urlencode
-from urllib.request import ProxyHandler, Request, build_opener
+from urllib.request import Request
 
+from tests.support.openers import ANY_STATUS_OPENER, OPENER
 from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.support.warm import WarmProcess
 
@@ -45,7 +45,6 @@ FAST_PASSWORDS = "--bcrypt-cost=4"
 """At the default cost, a busy machine hashes for longer than a request may take."""
 
 # A proxy in the environment can't reach our loopback.
-OPENER = build_opener(ProxyHandler({}))
 
 
 @dataclass(frozen=True)
@@ -168,11 +167,7 @@ class Process:
         """Ask for a key, and give the answer, an error too."""
         body = urlencode(form).encode() if form else None
         request = Request(f"{self.url}/v2/keys{key}", body, method=method)
-        try:
-            response = OPENER.open(request, timeout=TIMEOUT_S)
-        except HTTPError as error:
-            response = error
-        with response:
+        with ANY_STATUS_OPENER.open(request, timeout=TIMEOUT_S) as response:
             term, raft_index = (
                 response.headers.get(f"X-Raft-{name}", 0) for name in ("Term", "Index")
             )

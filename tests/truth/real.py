@@ -7,7 +7,8 @@ import signal
 import subprocess
 
 from learnetcd.etcd.api_v2.member_changes import CONNECTED_S
-from tests.support.processes import OPENER, Process, environment, free_ports, url_of
+from tests.support.openers import OPENER
+from tests.support.processes import Process, environment, free_ports, url_of
 from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 from tests.truth.relays import Relays
 from tests.truth.table import FOUNDERS, FailedError, result_in

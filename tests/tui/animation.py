@@ -6,8 +6,6 @@ The SVG has no script and no font in it, so it also moves as an `<img>` on a web
 screen it shows the key that was pressed and what it did.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from html import escape
 

@@ -10,7 +10,8 @@ from urllib.request import Request
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.jupyter.layout import file_name
 from tests.lab.jupyter_processes import isolated_environment, wait_until_responding
-from tests.support.processes import OPENER, free_port_range
+from tests.support.openers import OPENER
+from tests.support.processes import free_port_range
 from tests.support.waiting import TIMEOUT_S
 from tests.tui.test_input_bytes import assert_quits_normally, start
 

@@ -7,8 +7,6 @@ reached only without it. Beside a v2 flag for the same purpose, TLS or the login
 fallback: scripts exist that combine the two, and others that rely on the flag alone.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import sys

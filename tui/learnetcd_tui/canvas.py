@@ -8,8 +8,6 @@ Left out: combining and double-width characters in our own text. User-supplied v
 them, so `width_of` gets their width from the terminal library.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

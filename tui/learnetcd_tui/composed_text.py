@@ -6,8 +6,6 @@ sequence after 32 characters. Raising that limit would make its parser slow on l
     ESC[0;;20320:22909u     becomes     ESC[0;;20320u ESC[0;;22909u
 """
 
-from __future__ import annotations
-
 import re
 
 KEY_WITH_TEXT = re.compile(r"(?P<key>\x1b\[\d*;\d*;)\d+:\Z")

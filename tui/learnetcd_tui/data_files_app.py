@@ -1,7 +1,5 @@
 """`learnetcd tui --recording PATH` for a real data directory, WAL or snapshot."""
 
-from __future__ import annotations
-
 import argparse
 import asyncio
 import signal

@@ -6,8 +6,6 @@
 (`cast`) requires the TUI, and `html` and `animation` show the stage.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import sys

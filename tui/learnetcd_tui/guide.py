@@ -8,8 +8,6 @@ multiple-choice question (`check_answer`). The lessons supply the pages and the 
 TUI knows neither.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 

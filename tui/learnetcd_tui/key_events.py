@@ -4,8 +4,6 @@ With the kitty keyboard protocol, a terminal also reports Shift or Alt on its ow
 names for the keypad. An input method sends full-width characters.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 

@@ -1,7 +1,5 @@
 """Opens a recording of kubectl: `--scenario kubectl`, `kubectl-outage`, or `--replay FILE`."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

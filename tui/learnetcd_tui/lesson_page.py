@@ -1,7 +1,5 @@
 """The open page of a lesson, and the verdict on the reader's last action."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from textwrap import dedent

@@ -7,8 +7,6 @@ read a key meanwhile. The work therefore calls `progress.checkpoint`, from which
 to the terminal's last row, and the driver's input thread reports an Esc.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from time import monotonic

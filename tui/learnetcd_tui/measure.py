@@ -13,8 +13,6 @@ longest CPU time between two points at which it can be cancelled, which for most
 Left out: the terminal's own rendering time, the connection to it, and `q`, which quits.
 """
 
-from __future__ import annotations
-
 import asyncio
 import json
 import os

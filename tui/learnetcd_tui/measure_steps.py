@@ -5,8 +5,6 @@
 Each figure is a ratio of CPU times. A press includes the step, the picture and its drawing.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 from collections.abc import Callable, Iterable, Iterator

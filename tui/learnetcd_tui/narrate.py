@@ -12,8 +12,6 @@ This mode is for screen readers, pipes and tests. It uses no boxes or color, pri
 event, and finishes each response before reading the next line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from string import ascii_uppercase

@@ -9,8 +9,6 @@ It drives the player of the same application, which is never displayed. So it ha
 rounds and captions. After each key, it describes only the members or the rows that have changed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial

@@ -5,8 +5,6 @@
 Left out: deleting old recovery files, which are small and may still be needed.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import os

@@ -5,8 +5,6 @@ Each is a JSON file. A missing, corrupt or read-only file is not an error.
 Left out: a command to reset them. Delete the file instead.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Mapping

@@ -10,8 +10,6 @@ frame shows the picture and the caption, long enough to read them.
 Source: asciinema, asciicast v2.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from itertools import groupby

@@ -1,7 +1,5 @@
 """A text field with the editing keys of a shell (GNU Readline), whose words end at spaces."""
 
-from __future__ import annotations
-
 import re
 
 from rich.cells import cell_len

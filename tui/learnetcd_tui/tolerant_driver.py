@@ -4,8 +4,6 @@ Textual's driver raises an exception for a byte that is not UTF-8, which a Latin
 for é, and for an escape sequence with an impossible number in it.
 """
 
-from __future__ import annotations
-
 import os
 from codecs import getincrementaldecoder
 from select import select

@@ -8,8 +8,6 @@ A key's effect must therefore never depend on a timer or a worker. While repetit
 key wait, each takes effect, but the screen is drawn only four times a second.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Awaitable, Callable

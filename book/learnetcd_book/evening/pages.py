@@ -4,8 +4,6 @@ Each part of the story becomes a page with its recorded runs. The first and last
 by hand, and include lists that this module generates.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.transcript_format import COMMAND

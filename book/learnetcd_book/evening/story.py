@@ -16,8 +16,6 @@ Browsers store their progress by the name of the part and the position of each t
 so add new ones after the others.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Most commands use argparse, whose options become definition lists. `serve` and t
 etcd's own syntax and have parsers of their own, so their pages show the text of `--help`.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 from collections.abc import Iterable, Iterator

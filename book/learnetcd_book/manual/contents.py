@@ -4,8 +4,6 @@ Every Markdown file in `docs/` becomes a page. To choose its part, add it to `PA
 is listed under "More pages". `make stored` writes the same list into `docs/README.md`.
 """
 
-from __future__ import annotations
-
 import posixpath
 from dataclasses import dataclass
 from pathlib import Path

@@ -8,8 +8,6 @@ The rest of the text is unchanged, so the files are readable in the repository. 
 differences from etcd is added, from the source.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from pathlib import Path

@@ -6,8 +6,6 @@
 A link's text names the definition, and may begin with the name of its module.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.util.source_lookup import source_of

@@ -4,8 +4,6 @@ A file in `docs/` has each table between the lines `<!-- table: keys -->` and `<
 `make stored` rewrites them, and a test checks that they are current.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterable, Mapping

@@ -1,7 +1,5 @@
 """What a picture shows, in sentences, for a reader who hears the PDF."""
 
-from __future__ import annotations
-
 import re
 from html import unescape
 

@@ -1,7 +1,5 @@
 """A chapter's section of the appendix "Hints and answers"."""
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 
 from learnetcd_book.printed.markup import call, inline, string

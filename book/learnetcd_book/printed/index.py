@@ -3,8 +3,6 @@
 This module describes them as patterns. `layout/index.typ` finds their pages during typesetting.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """The pages around the chapters: each part's opening and its end, and the book's closing page."""
 
-from __future__ import annotations
-
 from learnetcd_book.printed.markup import blocks, call, inline, string
 from learnetcd_lessons.content.course import NUMERALS, ROUTES, Route, routes_after
 

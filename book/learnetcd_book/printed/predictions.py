@@ -4,8 +4,6 @@ Each question describes its own run, so it needs neither the picture nor the lis
 accompany it on a screen.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.world_queries import has_conflict
 from learnetcd_book.printed.markup import call, inline, listing, without_screen_only
 from learnetcd_lessons.checks.exercise import Predict, Round

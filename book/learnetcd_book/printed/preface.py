@@ -1,7 +1,5 @@
 """The book's preface: its readers, its parts, a key to its pictures, and how to install."""
 
-from __future__ import annotations
-
 from learnetcd_book.printed.markup import blocks, call
 from learnetcd_lessons.content.course import LAB_CHAPTER, LAB_TIME, NUMERALS, ROUTES, Route
 

@@ -1,7 +1,5 @@
 """Raft's state, messages and rules, in columns that fit on one page."""
 
-from __future__ import annotations
-
 from learnetcd_book.printed.markup import call, capitalized, inline, raw, string
 from learnetcd_lessons.content.raft_page import Guard, Job, Message, raft_page
 from learnetcd_lessons.content.unnumbered import RAFT

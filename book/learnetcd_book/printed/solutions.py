@@ -1,7 +1,5 @@
 """The solutions that the appendix prints below an exercise's hints."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Sequence
 from itertools import pairwise

@@ -3,8 +3,6 @@
 An exercise is known by its title, here and in the appendix. Its name appears only in its command.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Removes the title from a picture, since the book prints it as the figure's caption."""
 
-from __future__ import annotations
-
 import re
 from xml.dom import minidom
 

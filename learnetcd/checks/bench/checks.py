@@ -13,8 +13,6 @@ deeper than a slow one.
 All times are this process's CPU time on one core. The `check` commands use two cores.
 """
 
-from __future__ import annotations
-
 import time
 from argparse import Namespace
 from collections.abc import Iterator, Sequence

@@ -8,8 +8,6 @@ All six processes run throughout, with the same settings, disk and cores. One cl
 the other is measured. Clients write to the leader or, after it is killed, to the other two members.
 """
 
-from __future__ import annotations
-
 import signal
 import time
 from argparse import Namespace

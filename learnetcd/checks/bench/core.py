@@ -10,8 +10,6 @@ Times are this process's CPU time, so other programs have little effect, and eac
 several rounds.
 """
 
-from __future__ import annotations
-
 import gc
 import time
 import tracemalloc

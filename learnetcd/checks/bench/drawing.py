@@ -1,7 +1,5 @@
 """The cost of `draw("space-time")`, compared with the run that it draws."""
 
-from __future__ import annotations
-
 import gc
 import time
 from collections.abc import Iterator

@@ -9,8 +9,6 @@ without waiting for earlier responses. A hung request therefore can't hide the r
 is accurate to one probe interval, for both learnetcd and etcd.
 """
 
-from __future__ import annotations
-
 import selectors
 import socket
 import time

@@ -4,8 +4,6 @@ Because a benchmark takes minutes, a failure in one part does not discard the ot
 table shows whatever was measured, followed by the failures.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager

@@ -13,8 +13,6 @@ connection.
 Source: RFC 9113, section 4.1 (frames); gRPC over HTTP2.
 """
 
-from __future__ import annotations
-
 import json
 import selectors
 import socket

@@ -1,7 +1,5 @@
 """The cost of `learnetcd.Cluster`, compared with the simulator underneath it."""
 
-from __future__ import annotations
-
 import gc
 import time
 from collections.abc import Iterator

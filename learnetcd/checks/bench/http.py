@@ -8,8 +8,6 @@ affect both, and reports the median. CPU time per response is printed next to th
 is more informative when the server is CPU-bound.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Iterator
 from dataclasses import dataclass

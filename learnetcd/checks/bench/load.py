@@ -12,8 +12,6 @@ prints a line once all watchers are waiting. After reading a line from standard 
 their events and prints how many watchers received one.
 """
 
-from __future__ import annotations
-
 import json
 import selectors
 import socket

@@ -8,8 +8,6 @@ The benchmark therefore exercises both watches and writes, using the same recipe
 servers.
 """
 
-from __future__ import annotations
-
 import secrets
 from statistics import median
 

@@ -12,8 +12,6 @@ is also printed, since it does not depend on where the proxy runs.
 Our proxy runs in front of our member, and etcd's proxy in front of a real etcd.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median

@@ -5,8 +5,6 @@ to the same core and the client to another. Python can use only one core while e
 all, and neither should take CPU time from the client.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -9,8 +9,6 @@ Left out: the network between a school's server and the student, which must carr
 each row counts.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import threading

@@ -7,8 +7,6 @@ The member has 100,000 keys of 1 KB. While it handles the request, a second clie
 probes. A leader that stalls for an election timeout loses its leadership.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from argparse import Namespace

@@ -10,8 +10,6 @@ finished, measured on a clock that all processes share:
     vote 1         all of them vote in question 1
 """
 
-from __future__ import annotations
-
 import selectors
 import sys
 import time

@@ -1,7 +1,5 @@
 """The cost of `learnetcd.TinyCluster`, relative to a `Cluster`: of a write, and of a rewind."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ Each key is 22 bytes long, has a 100-byte value and is at its first version. The
 writes the data directory just as a member would, in commits of a few thousand keys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -8,8 +8,6 @@ the v3 API, the figures show what v3 costs programs that never use it. Both run 
 alternating rounds, so that changes in machine load affect both.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from functools import partial
 from pathlib import Path

@@ -7,8 +7,6 @@ A v2 watcher receives one event and then its connection closes, whereas a v3 wat
 When those disconnect, all at once, the server must keep serving other clients.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator

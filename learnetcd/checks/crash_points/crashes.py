@@ -25,8 +25,6 @@ Source: Zheng and others, Torturing Databases for Fun and Profit (OSDI 2014); Pi
 File Systems Are Not Created Equal (OSDI 2014), for what a disk may keep.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass

@@ -15,8 +15,6 @@ pending records (a hard state from before the first entry, then all entries, the
 state), and that a snapshot marker ends such a group.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 

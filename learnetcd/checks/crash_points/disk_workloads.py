@@ -19,8 +19,6 @@ Source: etcd 3.4 etcdserver/raft.go, the order in which `start` saves;
 `learnetcd.etcd.member.persistence`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from functools import lru_cache

@@ -10,8 +10,6 @@ Each response also includes the etcd index at which the request was applied, whi
 position in the cluster's total order across all keys.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from functools import partial

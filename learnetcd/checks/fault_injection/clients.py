@@ -8,8 +8,6 @@ periodically move to new keys so that no history becomes too long to check.
 Clients never retry. If the outcome of a write is unknown, the history records that.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field

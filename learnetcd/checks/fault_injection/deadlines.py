@@ -21,8 +21,6 @@ only from the leader of term 7, and there is only one:
 A refresh that got no response is inconclusive, since it may or may not have been applied.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

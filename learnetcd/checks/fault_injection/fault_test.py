@@ -9,8 +9,6 @@ The seed determines the faults and their order, but their exact timing depends o
 runs with the same seed are therefore similar, but not identical.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from contextlib import suppress

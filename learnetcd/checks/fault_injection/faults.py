@@ -9,8 +9,6 @@ fault therefore appends a torn record to the WAL directly. To simulate power fai
 `learnetcd check crashes`.
 """
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field

@@ -10,8 +10,6 @@ objects for the real ones. Every call checks for the marker file, so a test can 
 the server is running.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import time

@@ -12,8 +12,6 @@ events, and the final stores must match them. The responses to clients must pass
 If a linearizability search gives up, the result is reported as unknown rather than as a success.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -10,8 +10,6 @@ has completed must not get a lower index, and a read must reflect all events up 
 holds across all keys, and therefore for directories too.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from operator import attrgetter

@@ -5,8 +5,6 @@
 This runs the unmodified server, and replaces only its file system.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ A member may exit on its own only because its disk failed. Any other exit, or an
 server log, fails the test just as a lost write does.
 """
 
-from __future__ import annotations
-
 import signal
 import sys
 from collections.abc import Callable, Sequence

@@ -3,8 +3,6 @@
 In the v2 API, the position is the etcd index. In the v3 API, it is the revision.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -9,8 +9,6 @@ The store names each entry after its etcd index, so the names sort in order. If 
 same entry, one of them is rejected.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import trio

@@ -10,8 +10,6 @@ that keeps refreshing must never lose it, even across leader changes. These clie
 on time or deliberately stop, and then read their key.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import trio

@@ -8,8 +8,6 @@ continue on another member, which must have retained the same events. A stream i
 of the same sequence, with no gaps between its first and last events.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from random import Random

@@ -16,8 +16,6 @@ core inside its functions. No other process ever loads a mutant, so no command o
 variable can break a member that serves clients.
 """
 
-from __future__ import annotations
-
 import contextlib
 import io
 import json

@@ -18,8 +18,6 @@ The exit code is 1 if a broken rule goes undetected, or if a violation is found 
 enabled.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -12,8 +12,6 @@ start processes, so there the runs take turns in a single process.
 Throughout, `own` is the path of a file with student code, and `on` is a scheduler's address.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

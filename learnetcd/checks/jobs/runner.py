@@ -10,8 +10,6 @@ A `pool` executes the runs. They are deterministic, so each finding can be repro
 Throughout, `own` is the path of a file with student code, and `on` is a scheduler's address.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

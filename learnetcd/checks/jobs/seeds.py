@@ -8,8 +8,6 @@ The seed determines everything, and seeds are independent of each other. A check
 of many independent runs, which any process on any machine can execute.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from learnetcd.checks.crash_points.crashes import CrashTester

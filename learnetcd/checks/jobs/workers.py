@@ -9,8 +9,6 @@ reassigned. Every process must have the same version of learnetcd, or a seed cou
 different run.
 """
 
-from __future__ import annotations
-
 import gc
 import logging
 from collections.abc import Iterable, Iterator

@@ -17,8 +17,6 @@ Requests go only to members that believe they are the leader, since others would
 Source: small scopes, Jackson, *Software Abstractions*.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cache

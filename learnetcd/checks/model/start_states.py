@@ -18,8 +18,6 @@ Source: staged search, Michael and others, "Teaching rigorous distributed system
 model checking" (2019), DSLabs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 

@@ -28,8 +28,6 @@ a state may be visited twice.
 Source: symmetry reduction, Ip and Dill, "Better verification through symmetry" (1996).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import fields
 from functools import cache

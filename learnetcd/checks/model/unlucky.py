@@ -7,8 +7,6 @@ With evenly chosen moves, an fsync rarely outlasts a few of them, successive fau
 members, and no message outlives two crashes. A bug that needs all three would never be found.
 """
 
-from __future__ import annotations
-
 from dataclasses import astuple, dataclass
 
 from learnetcd.checks.model.moves import Bounds

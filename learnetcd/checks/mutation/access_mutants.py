@@ -8,8 +8,6 @@ Source: what etcd 3.4 does at each of these places (etcdserver/api/v2auth, v2htt
 proxy/httpproxy), and where SECURITY.md promises more.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.checks.mutation.mutant import (

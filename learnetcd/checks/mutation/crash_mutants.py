@@ -5,8 +5,6 @@ restart, and a cluster that has the settings which cure them. They therefore get
 hint, and must be found by the very runs of `learnetcd check swarm`.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.checks.mutation.mutant import (

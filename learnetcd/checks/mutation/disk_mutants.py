@@ -7,8 +7,6 @@ Source: the issues named at each mutant; Alagappan and others, Protocol-Aware Re
 Rebello and others, Can Applications Recover from fsync Failures? (ATC 2020).
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.checks.mutation.mutant import (

@@ -4,8 +4,6 @@ Each mutant undoes one fix from etcd's changelog. Most of these bugs went unnoti
 because they need two features at once: a delete and a compaction, or a transaction and a lease.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.checks.mutation.mutant import (

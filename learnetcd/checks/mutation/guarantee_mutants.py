@@ -4,8 +4,6 @@ A lease that ends early ends early on every member, so no comparison of members 
 bugs get no help from a hint, and must be found by the very runs of `learnetcd check swarm`.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.checks.mutation.mutant import (

@@ -14,8 +14,6 @@ voter can't be counted twice), and in those cases the mutant adds the faulty cod
 Each `old` string occurs exactly once in its module, so it also locates the edit.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -13,8 +13,6 @@
 `mutant` defines what a mutant is, and `jobs.runner` describes how the checks detect one.
 """
 
-from __future__ import annotations
-
 from learnetcd.checks.mutation.access_mutants import ACCESS_MUTANTS
 from learnetcd.checks.mutation.crash_mutants import CRASH_MUTANTS
 from learnetcd.checks.mutation.disk_mutants import DISK_MUTANTS

@@ -17,8 +17,6 @@ and other modules may hold references into it (`from ... import majority`).
 Source: the Python reference, "The import system".
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader

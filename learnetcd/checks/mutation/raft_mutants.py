@@ -6,8 +6,6 @@ Raft implementation has had, or that its authors were concerned about.
 Source: etcd/raft, its issues and its fixes; Ongaro's thesis; the trackers named at each mutant.
 """
 
-from __future__ import annotations
-
 from learnetcd.checks.mutation.mutant import (
     DURABILITY,
     ELECTION_SAFETY,

@@ -11,8 +11,6 @@ Two of the known bugs can't be reproduced exactly in this design, so their mutan
 Source: the issues named at each mutant.
 """
 
-from __future__ import annotations
-
 from learnetcd.checks.mutation.mutant import (
     API_SEMANTICS,
     DURABILITY,

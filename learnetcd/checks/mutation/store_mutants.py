@@ -10,8 +10,6 @@ clocks. Instead, the mutant puts an incorrect time in the leader's commands.
 Source: the issues named at each mutant.
 """
 
-from __future__ import annotations
-
 from learnetcd.checks.mutation.mutant import (
     API_SEMANTICS,
     NO_RUN,

@@ -5,8 +5,6 @@ the program that wrote it, a revision is readable until it is compacted. Every m
 `etcd.store_v3` that contains logic has a mutant.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.checks.mutation.mutant import (

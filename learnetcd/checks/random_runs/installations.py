@@ -9,8 +9,6 @@ also show only at a later restart, after the member has run on. This burst there
 phases in order, and the details of each are random.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from itertools import product

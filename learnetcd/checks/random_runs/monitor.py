@@ -12,8 +12,6 @@ of them lack a server's corrections, or break these promises on purpose.
 Left out: the TTLs that responses report as remaining. `verdict` checks that leases and keys expire.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command

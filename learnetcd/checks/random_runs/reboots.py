@@ -9,8 +9,6 @@ Each run therefore has one *unlucky* member that gets most of these faults, and 
 a burst of decisions that no other disturbance interrupts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from learnetcd.checks.random_runs.swarm_plans import RandomStream

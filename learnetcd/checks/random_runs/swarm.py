@@ -13,8 +13,6 @@ opens in the TUI and remains valid even if a later version generates different p
 A failed assertion in the code counts as a finding, too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

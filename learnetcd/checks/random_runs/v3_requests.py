@@ -7,8 +7,6 @@ A request that is listed several times is that much more likely to be picked. Le
 come from a member's store, because most random numbers would only be rejected.
 """
 
-from __future__ import annotations
-
 from learnetcd.checks.random_runs.swarm_plans import RandomStream
 from learnetcd.etcd.member.api_v3.v3_request import LoggedRequest, UnloggedRequest, V3Request
 from learnetcd.etcd.store_v3.mvcc import Mvcc

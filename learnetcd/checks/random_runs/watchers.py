@@ -10,8 +10,6 @@ received all those that its member has applied.
 L11 checks each step against the member's own store, and so cannot see what that has discarded.
 """
 
-from __future__ import annotations
-
 from itertools import zip_longest
 
 from learnetcd.checks.random_runs.monitor import Monitor

@@ -1,7 +1,5 @@
 """Commands that look for bugs, in your code and in ours, and that measure speed."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser, ArgumentTypeError
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Commands for simulated runs: run a scene, replay a recording, export a picture."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser
 
 from learnetcd.cli.commands.row import Command, add_cluster_options, add_show_secrets_option

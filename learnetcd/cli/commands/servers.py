@@ -1,7 +1,5 @@
 """Commands for real members: start them, make certificates, run demos, send requests."""
 
-from __future__ import annotations
-
 from argparse import ArgumentParser, ArgumentTypeError
 
 from learnetcd.cli.commands.row import Command, add_credentials_options, port, positive_int

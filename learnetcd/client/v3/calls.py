@@ -13,8 +13,6 @@ The client sends the password once, in exchange for a token that accompanies lat
 Source: etcd 3.4 clientv3/retry.go and retry_interceptor.go, for what a client may retry.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 

@@ -18,8 +18,6 @@ The key space is flat. `/x` and `/x/y` are unrelated, except that one is a prefi
 Source: etcd's Documentation/learning/api.md.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Self, TypeAlias
 

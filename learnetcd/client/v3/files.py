@@ -21,8 +21,6 @@ them is denied that request, so it is then repeated for each alone.
 Source: etcd 3.4 etcdserver/api/v2v3, which emulates the v2 API on the v3 store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Self

@@ -14,8 +14,6 @@ can outlast its TTL but never expires early.
 Source: etcd 3.4 clientv3/lease.go.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, field
 

@@ -15,8 +15,6 @@ Source: etcd 3.4 clientv3/op.go, clientv3/compare.go.
 Left out: ranges other than prefixes, and nested transactions.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Literal, NoReturn, SupportsIndex, TypeAlias
 
 from learnetcd.client.v3.results import to_bytes
@@ -91,7 +89,7 @@ def get(
     )
 
 
-def put(key: Text, value: Text, *, lease: Lease | int = 0, previous: bool = False) -> PutRequest:
+def put(key: Text, value: Text, *, lease: "Lease | int" = 0, previous: bool = False) -> PutRequest:
     """Write a key, optionally with a lease. With `previous`, return the replaced pair."""
     return PutRequest(to_bytes(key), to_bytes(value), _lease_id(lease), previous)
 

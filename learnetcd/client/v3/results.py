@@ -14,8 +14,6 @@ etcd stores keys and values as bytes, which this client decodes as UTF-8. Invali
 surrogates, as they do in Python file names, and `to_bytes` restores them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Self
 

@@ -17,8 +17,6 @@ member after 10 s of silence.
 Source: etcd 3.4 clientv3/watch.go.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from contextlib import suppress
 from copy import copy

@@ -13,8 +13,6 @@ Source: etcd 3.4 etcdserver/api/v2auth/auth.go (merge, Grant, Revoke); Go's enco
 matches names case-insensitively and ignores anything after the first value.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any

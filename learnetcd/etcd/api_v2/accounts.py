@@ -22,8 +22,6 @@ Differs: an empty pattern in a role matches no key. In etcd, a request that is c
 empty pattern fails.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 

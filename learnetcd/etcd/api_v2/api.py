@@ -14,10 +14,7 @@ etcdserver/api/v2http/client.go (what is registered where).
 The v3 JSON gateway under `/v3/` is part of the server, and is reached through `fallback`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import TypeAlias
 
 from learnetcd.etcd.api_v2 import cors, responses, target
 from learnetcd.etcd.api_v2.auth import handle_auth, handle_enable
@@ -66,7 +63,7 @@ ROUTES = (
 )
 
 
-FallbackHandler: TypeAlias = "Callable[[HttpRequest, str], Result]"
+type FallbackHandler = Callable[[HttpRequest, str], Result]
 """Handles a request for the given path."""
 
 

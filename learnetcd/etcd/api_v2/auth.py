@@ -18,8 +18,6 @@ Source: etcd 3.4 etcdserver/api/v2http/client_auth.go, etcdserver/api/v2auth/aut
 auth_requests.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

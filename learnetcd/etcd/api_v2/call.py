@@ -3,8 +3,6 @@
 Every handler in this package is a function from a `Call` to a `Result`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TypeAlias
 

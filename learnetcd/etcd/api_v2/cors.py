@@ -17,8 +17,6 @@ accepting only requests addressed to a listed host name.
 Source: the Fetch standard, §3.2; etcd 3.4 embed/serve.go (accessController); CVE-2018-5702.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.api_v2.http import Headers, HttpRequest, HttpResponse
 from learnetcd.etcd.api_v2.responses import plain_error
 

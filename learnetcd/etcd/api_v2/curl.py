@@ -11,8 +11,6 @@ Left out: tool-specific headers, which do not change the meaning of the request.
 Source: Go's net/url for what is escaped.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from urllib.parse import quote, quote_plus

@@ -8,8 +8,6 @@ Source: etcd 3.4 etcdserver/api/etcdhttp/base.go; Go's expvar.
 Differs: `memstats` in `/debug/vars` holds only the fields that a Python process can fill.
 """
 
-from __future__ import annotations
-
 import json
 
 from learnetcd.etcd.api_v2.call import Call

@@ -25,8 +25,6 @@ Differs: a form with more than 1000 fields is rejected, because parsing it would
 clients. etcd has no such limit, but none of its requests needs more than a few fields.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TypeAlias
 

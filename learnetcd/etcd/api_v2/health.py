@@ -21,8 +21,6 @@ operator needs the member in order to free space. Unlike `/health`, a probe appe
 Source: etcd 3.4 etcdserver/api/etcdhttp/metrics.go, checkHealth; 3.4.29 etcdhttp/health.go.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from urllib.parse import parse_qs, parse_qsl
 

@@ -19,12 +19,10 @@ Left out: connection-level details (Content-Length, Date, Connection, chunked en
 adds these, and omits the body when responding to HEAD.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from http import HTTPStatus
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from learnetcd.util.fast_dataclass import fast_dataclass
 
@@ -32,7 +30,7 @@ if TYPE_CHECKING:  # so that a client can use `HttpResponse` without loading a m
     from learnetcd.etcd.member.request import MemberResponse, Request
     from learnetcd.etcd.store_v2.event import Event
 
-Headers: TypeAlias = "tuple[tuple[str, str], ...]"
+type Headers = tuple[tuple[str, str], ...]
 
 PHRASES = {status.value: status.phrase for status in HTTPStatus}
 
@@ -85,7 +83,7 @@ class HttpResponse:
         return text + self.lines
 
 
-Respond: TypeAlias = "Callable[[MemberResponse], Result]"
+type Respond = Callable[[MemberResponse], Result]
 
 
 @fast_dataclass(frozen=True, slots=True)
@@ -138,4 +136,4 @@ class SlowWork:
         return SlowWork(work_with_headers) if headers else self
 
 
-Result: TypeAlias = "HttpResponse | Submission | SlowWork"
+type Result = HttpResponse | Submission | SlowWork

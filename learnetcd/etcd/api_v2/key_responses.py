@@ -25,8 +25,6 @@ etcdserver/api/v2error/error.go (the status of each code); etcdserver/server.go,
 parseProposeCtxErr.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.api_v2.call import Call

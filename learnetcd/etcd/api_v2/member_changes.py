@@ -24,8 +24,6 @@ etcdserver/api/membership/cluster.go (IsReadyToAddVotingMember); etcd 3.5.30 for
 adding a member while another is down.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from learnetcd.etcd.api_v2.server_info import ServerInfo

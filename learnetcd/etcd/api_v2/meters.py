@@ -14,8 +14,6 @@ Source: etcd 3.4 etcdserver/metrics.go, wal/metrics.go, etcdserver/api/v2http/me
 etcdserver/api/v2stats/leader.go.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import Counter
 from collections.abc import Iterator

@@ -9,8 +9,6 @@ the same as etcd's. We also reject a peer URL with a port above 65535, because n
 reached there; etcd accepts it.
 """
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -21,8 +21,6 @@ ReadIndex read, which only our simulator offers.
 Source: etcd 3.4 client/keys.go, etcdctl/ctlv2/command.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 

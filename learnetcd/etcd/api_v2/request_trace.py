@@ -17,8 +17,6 @@ A client sees only the story of its own request and learns nothing about others,
 required.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.api_v2.trace_json import TracedEvent
 from learnetcd.etcd.member.request import Request
 from learnetcd.etcd.tracing import TraceEvent

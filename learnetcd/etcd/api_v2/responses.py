@@ -13,8 +13,6 @@ Source: Go's net/http (Error, NotFound, Redirect); etcd 3.4
 etcdserver/api/v2http/httptypes/errors.go for the last.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.api_v2.http import Headers, HttpResponse

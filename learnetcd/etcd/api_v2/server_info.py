@@ -7,8 +7,6 @@ Values that change constantly, such as the clock, memory usage and connection st
 functions. This keeps operating system calls out of this package.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import field
 from typing import Protocol

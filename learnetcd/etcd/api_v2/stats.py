@@ -15,8 +15,6 @@ follower; etcd counts only appends.
 Left out: inbound and outbound bandwidth rates, which etcd also omits while they are 0.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.api_v2.call import Call
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.api_v2.meters import SendStats

@@ -17,8 +17,6 @@ Source: RFC 3986 §2.1, §5.2.4; RFC 9112 §3.2 (forms of a target); Go's net/ur
 its net/http.
 """
 
-from __future__ import annotations
-
 import re
 from urllib.parse import quote, unquote_to_bytes
 

@@ -14,8 +14,6 @@ HTTP headers, and therefore none of the passwords sent in them. They do hold key
 client allowed to follow the trace can read.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from dataclasses import fields, replace

@@ -9,8 +9,6 @@ support, which the leader determines and writes to the internal key `/0/version`
 Source: etcd 3.4 etcdserver/api/etcdhttp/base.go, version/version.go.
 """
 
-from __future__ import annotations
-
 import json
 
 from learnetcd.etcd.api_v2.call import Call

@@ -9,8 +9,6 @@ client can request fragments instead and reassemble them. Every fragment except 
 Source: etcd 3.4 etcdserver/api/v3rpc/watch.go, sendFragments.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

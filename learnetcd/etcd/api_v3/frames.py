@@ -10,8 +10,6 @@ A message may span several chunks of data, and one chunk may contain several mes
 Source: gRPC over HTTP2, "Length-Prefixed-Message"; grpc-go rpc_util.go for the error messages.
 """
 
-from __future__ import annotations
-
 from struct import Struct
 
 from learnetcd.etcd.wire.rpcpb.errors import Code, RpcError, Status

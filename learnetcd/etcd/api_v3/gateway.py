@@ -8,8 +8,6 @@ This module handles paths and errors; `message_json` handles the messages.
 Source: grpc-gateway runtime/errors.go; etcd 3.4 embed/serve.go for `/v3beta`.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.api_v2.http import PHRASES
 from learnetcd.etcd.api_v3.services import GATEWAY, Method
 from learnetcd.etcd.store_v2.event_json import encode_value

@@ -7,8 +7,6 @@
 Source: grpc-gateway runtime/errors.go, in its versions 1 and 2.
 """
 
-from __future__ import annotations
-
 import json
 
 from learnetcd.etcd.wire.rpcpb.errors import Code, Status

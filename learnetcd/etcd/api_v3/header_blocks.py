@@ -17,8 +17,6 @@ connection, and its other calls must not fail.
 Source: RFC 7541, sections 4 (the table), 5 (integers and strings) and 6 (headers).
 """
 
-from __future__ import annotations
-
 from hpack.huffman_table import HUFFMAN_COMPLETE, HUFFMAN_EMIT_SYMBOL, HUFFMAN_FAIL, HUFFMAN_TABLE
 from hpack.table import HeaderTable
 

@@ -11,8 +11,6 @@ Left out: binary metadata, with names that end in `-bin`. etcd has none.
 Source: gRPC over HTTP2, "Requests" and "Responses".
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -21,8 +21,6 @@ Left out: priorities and server push, which etcd's clients do not use.
 Source: RFC 9113, sections 5 (streams) and 6 (frames).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.api_v3 import http2_frames as frames

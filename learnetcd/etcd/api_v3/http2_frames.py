@@ -10,8 +10,6 @@
 Source: RFC 9113, sections 4 (frames), 6 (their types) and 7 (error codes).
 """
 
-from __future__ import annotations
-
 from struct import Struct
 
 PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"

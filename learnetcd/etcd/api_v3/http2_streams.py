@@ -11,8 +11,6 @@ that calls whose handlers are not reading cannot block the others.
 Source: RFC 9113, sections 5.1 (streams) and 6.9 (flow control).
 """
 
-from __future__ import annotations
-
 from typing import TypeAlias
 
 from learnetcd.etcd.api_v3.http2_frames import FLOW_CONTROL_ERROR, MAX_31_BITS, ProtocolError

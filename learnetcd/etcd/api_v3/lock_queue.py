@@ -12,8 +12,6 @@ This module builds the requests. `learnetcd ctl` and the server's Lock service s
 Source: etcd 3.4 clientv3/concurrency (mutex.go, election.go, key.go).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import groupby

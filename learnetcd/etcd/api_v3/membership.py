@@ -11,8 +11,6 @@ Differs: an invalid URL is also rejected in an update. A learner whose URLs are 
 listed as a learner, whereas etcd then lists it as a voter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.api_v2 import member_changes

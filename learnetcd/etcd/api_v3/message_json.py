@@ -13,8 +13,6 @@ Differs: errors in a JSON request have our own messages, because etcd's refer to
 Source: the JSON mapping of Protocol Buffers; grpc-gateway runtime/marshal_jsonpb.go.
 """
 
-from __future__ import annotations
-
 import binascii
 import json
 import re

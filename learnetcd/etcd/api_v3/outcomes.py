@@ -1,7 +1,5 @@
 """A member's response to a v3 request, as the message or the error that its client receives."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.request import MemberResponse, V3MemberResponse
 from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb.errors import Code, RpcError, Status

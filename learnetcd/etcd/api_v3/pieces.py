@@ -11,8 +11,6 @@ The work of encoding a value is estimated by its *weight*, which is roughly its 
 Source: the Protocol Buffers encoding guide: the fields of a message are simply concatenated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from typing import Any

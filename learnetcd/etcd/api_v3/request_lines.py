@@ -14,8 +14,6 @@ Left out: requests that etcdctl cannot express, such as a lease with a client-ch
 that are not text. A transaction, however, can contain arbitrary bytes.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 

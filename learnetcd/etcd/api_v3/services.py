@@ -9,8 +9,6 @@ stream, which continues until the sender closes it.
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto and rpc.pb.gw.go; gRPC's health.proto.
 """
 
-from __future__ import annotations
-
 import sys
 from enum import Flag
 

@@ -8,8 +8,6 @@ Both are served from this member's local state, so they may be stale.
 Source: etcd 3.4 etcdserver/api/v3rpc/maintenance.go, member.go, header.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member import cluster
 from learnetcd.etcd.member.api_v3.v3_clients import header
 from learnetcd.etcd.member.cluster import ClusterMember

@@ -16,8 +16,6 @@ client/auth_user.go, auth_role.go.
 Differs: `--debug` of `ctl` hides passwords in the requests that it shows; etcdctl prints them.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Mapping

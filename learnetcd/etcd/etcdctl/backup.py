@@ -29,8 +29,6 @@ Differs: a backup keeps the results of v2 requests with `prevIndex`, and the nam
 `etcdctl`'s backup replays these requests at other indexes, which can undo acknowledged writes.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

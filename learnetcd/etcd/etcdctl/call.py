@@ -10,8 +10,6 @@ Errors are detected in the same order as in etcdctl, because a script can observ
 several things are wrong: an invalid flag, then an unreachable cluster, then a missing argument.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

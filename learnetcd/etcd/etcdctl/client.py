@@ -21,8 +21,6 @@ the client, `--no-sync` keeps the endpoints that were given.
 Source: etcd 3.4 client/client.go.
 """
 
-from __future__ import annotations
-
 import http.client
 import json
 import time

@@ -12,11 +12,8 @@ ctl completion candidates`, which prints the candidates. Verbs and flags are the
 once, in the verb table.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Mapping, Sequence
-from typing import TypeAlias
 
 from learnetcd.etcd.etcdctl import keys
 from learnetcd.etcd.etcdctl.call import Call
@@ -29,7 +26,7 @@ from learnetcd.etcd.etcdctl.verbs import GROUPS, find, verbs_in_group
 TIMEOUT_S = 0.5
 """The timeout for fetching keys during completion."""
 
-FindCandidates: TypeAlias = "Callable[[str, Mapping[str, Value]], list[str]]"
+type FindCandidates = Callable[[str, Mapping[str, Value]], list[str]]
 """Finds the candidates for the last word of a line, with these global flags."""
 
 SCRIPTS = {

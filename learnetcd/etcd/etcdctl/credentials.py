@@ -11,8 +11,6 @@ by a trusted authority, be currently valid, and match the endpoint's host.
 Source: etcd 3.4 etcdctl/ctlv2/command/util.go (getTransport, getUsernamePassword); RFC 7617.
 """
 
-from __future__ import annotations
-
 import base64
 import getpass
 import socket

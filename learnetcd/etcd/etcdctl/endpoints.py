@@ -14,8 +14,6 @@ tries them in the given order, so that you can predict which member responds.
 Source: etcd 3.4 etcdctl/ctlv2/command/util.go, client/client.go; Go's net/url.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -14,8 +14,6 @@ Source: etcd 3.4 client/client.go, client/curl.go; Go's net/url for escaping.
 Left out: following redirects (the paths that we use have none), and proxy environment variables.
 """
 
-from __future__ import annotations
-
 import http.client
 import socket
 import time

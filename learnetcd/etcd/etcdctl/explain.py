@@ -21,8 +21,6 @@ This does not reveal what the other members did; use `learnetcd tui` to see that
 Source: etcd 3.4 Documentation/v2/api.md.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from dataclasses import replace

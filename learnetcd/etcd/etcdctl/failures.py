@@ -14,8 +14,6 @@
 Source: etcd 3.4 etcdctl/ctlv2/command/error.go; client/cluster_error.go, keys.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.etcdctl.host import host

@@ -14,8 +14,6 @@ takes a value, both `ls --sort /a /b` and `ls /b --sort /a` list `/a`.
 Source: Go's flag package; urfave/cli 1.22, command.go.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Sequence

@@ -14,8 +14,6 @@ Differs: if a member hangs, `cluster-health` gives up after `--total-timeout`; e
 forever.
 """
 
-from __future__ import annotations
-
 import json
 
 from learnetcd.etcd.etcdctl import endpoints

@@ -13,8 +13,6 @@
 Source: urfave/cli 1.22, template.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.etcdctl.flags import Flag, FlagKind, with_dashes

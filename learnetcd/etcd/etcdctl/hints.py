@@ -9,8 +9,6 @@ command does not have it, so that `set /k v --endpoints URL` writes to the defau
 rejects such a flag if that could change the result, and otherwise ignores it with a warning.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from itertools import chain

@@ -11,8 +11,6 @@ Conditions go in the query string; the value and its time to live (TTL) go in th
 Source: etcd 3.4 client/keys.go.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 from collections.abc import Mapping

@@ -7,8 +7,6 @@ The words come from a shell, or from the prompt of `learnetcd ctl shell`.
 Source: urfave/cli 1.22, app.go, command.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 

@@ -16,8 +16,6 @@ cannot commit until that member is running.
 Source: etcd 3.4 etcdctl/ctlv2/command/member_commands.go, client/members.go, pkg/types/urls.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -19,8 +19,6 @@ reserializes it, adding `nodes` and `prevNode` if they are missing.
 Source: etcd 3.4 etcdctl/ctlv2/command/format.go, ls_command.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

@@ -12,8 +12,6 @@ goes through the Raft log like a write, and is therefore linearizable.
 Source: etcd 3.4 etcdctl/ctlv2/command/get_command.go, ls_command.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl import keys, output
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import plain_error

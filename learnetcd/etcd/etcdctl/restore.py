@@ -22,8 +22,6 @@ Source: etcd 3.4 etcdserver/raft.go, restartAsStandaloneNode, for the four steps
 for the form of the single step, which etcd has only for its v3 store.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import replace

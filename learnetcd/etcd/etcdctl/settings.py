@@ -12,8 +12,6 @@ names for `--endpoints` and have their own variables; the newest name in use win
 Source: etcd 3.4 etcdctl/ctlv2/ctl.go, command/util.go. Left out: DNS discovery of endpoints.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping
 from dataclasses import dataclass

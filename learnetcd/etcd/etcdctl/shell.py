@@ -11,8 +11,6 @@ above each response. Tab completes verbs, flags and keys, Ctrl+C stops a watch, 
 Commands can also be read from a file: `learnetcd ctl shell < lines`.
 """
 
-from __future__ import annotations
-
 import base64
 import shlex
 import sys

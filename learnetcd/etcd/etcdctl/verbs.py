@@ -7,8 +7,6 @@ Source: etcd 3.4 etcdctl/ctlv2/ctl.go. `restore`, `shell` and `completion` are l
 etcd 2's `import` no longer exists in 3.4.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from importlib import import_module

@@ -18,8 +18,6 @@ The second form is an etcdctl quirk that scripts may rely on: without a flag bef
 Source: etcd 3.4 etcdctl/ctlv2/command/watch_command.go, exec_watch_command.go, client/keys.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.etcd.etcdctl import keys, output

@@ -11,8 +11,6 @@ them can swap it for `taken`. Locks are built on this.
 Source: etcd 3.4 etcdctl/ctlv2/command, a file for each verb.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl import keys, output
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.exchange import Request

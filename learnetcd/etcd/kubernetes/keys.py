@@ -11,8 +11,6 @@ its value, so the plural takes its place here.
 Source: kubernetes pkg/kubeapiserver/default_storage_factory_builder.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 PREFIX = b"/registry/"

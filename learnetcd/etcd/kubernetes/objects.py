@@ -8,8 +8,6 @@
 All results are printable, whatever the bytes contain.
 """
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode
 from collections.abc import Iterator

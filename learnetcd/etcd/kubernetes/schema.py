@@ -6,8 +6,6 @@ skipped, so an object of an unlisted kind still has its metadata.
 Source: the `generated.proto` files of k8s.io/api and k8s.io/apimachinery 0.34.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from typing import NamedTuple, TypeAlias
 

@@ -14,8 +14,6 @@ only the fields in `schema`.
 Source: k8s.io/apimachinery pkg/runtime/serializer/protobuf; k8s.io/apiserver pkg/storage/value.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode, b64encode

@@ -9,8 +9,6 @@ R is the object's resourceVersion, which is the revision of the key's last modif
 Source: k8s.io/apiserver pkg/storage/etcd3/store.go; etcd client/v3/kubernetes/client.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.etcd.kubernetes import objects

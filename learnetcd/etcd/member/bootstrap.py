@@ -17,8 +17,6 @@ its own committed. This is why etcd compares cluster IDs on every connection.
 Source: etcd 3.4 raft/bootstrap.go; etcdserver/raft.go, startNode.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.etcd.member.cluster import ClusterMember, encode_context, legacy_change

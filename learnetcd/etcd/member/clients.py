@@ -28,8 +28,6 @@ must not repeat a write can use the v2 API's compare-and-swap.
 Read next: `etcd.member.api_v3.v3_clients`.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, TypeAlias, assert_never
 
 from learnetcd.etcd.member import leases, proposals, watches

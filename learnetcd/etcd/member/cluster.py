@@ -23,8 +23,6 @@ JSON. A learnetcd member ignores them and keeps running. It also learns another 
 when that member publishes it, not from `--initial-cluster`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 

@@ -16,8 +16,6 @@ Source: etcd 3.4 etcdserver/raft.go (raftNode.start).
 Left out: the fsyncs of the v3 database, which also delay applying.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.raft import transfer

@@ -14,8 +14,6 @@ results as further inputs. A driver is essentially a `match` over these few clas
 A driver may merge several syncs and confirm only the highest batch (group commit).
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.request import MemberResponse
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
 from learnetcd.etcd.raft.messages import Message

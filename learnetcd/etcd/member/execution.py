@@ -17,8 +17,6 @@ Source: etcd 3.4 etcdserver/apply_v2.go. `prev_exist=false` takes precedence ove
 conditions, and POST and GET ignore all three.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import assert_never
 

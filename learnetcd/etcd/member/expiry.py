@@ -18,8 +18,6 @@ Source: etcd 3.4 etcdserver/server.go, the sync ticker in run; apply_v2.go, Sync
 v3 leases expire on the same timer, but each gets its own entry (`leases`).
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import TYPE_CHECKING
 

@@ -13,8 +13,6 @@ the place of the token, so a member that rejoins at an old address gets a new ID
 Source: etcd 3.4 etcdserver/api/membership/member.go, NewMember; cluster.go, genID; pkg/idutil.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from hashlib import sha1
 

@@ -5,8 +5,6 @@ the member's clock in milliseconds, which is the member's only source of time. A
 its complete history, and replaying them produces the same effects.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_execution import Execution
 from learnetcd.etcd.member.request import Request
 from learnetcd.etcd.raft.messages import Message

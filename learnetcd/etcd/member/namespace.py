@@ -17,8 +17,6 @@ Source: etcd 3.4 etcdserver/server.go, StoreClusterPrefix and StoreKeysPrefix;
 etcdserver/api/v2http/client.go, trimEventPrefix; etcdserver/api/v2auth/auth.go, StorePermsPrefix.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.store_v2.errors import EtcdError

@@ -42,8 +42,6 @@ reject such a write.
 Read next: `etcd.raft.raft`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING

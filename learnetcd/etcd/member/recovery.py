@@ -11,8 +11,6 @@ Source: Thesis §3.8, §5.1.
 Read next: `etcd.raft.election`.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.snapshots import store_from_snapshot
 from learnetcd.etcd.member.v3 import v3_store_from_snapshot
 from learnetcd.etcd.raft.config import Config

@@ -16,8 +16,6 @@ A watch gets two responses: `WAITING` immediately, and then the event when it oc
 (`NotifyWatcher`).
 """
 
-from __future__ import annotations
-
 from dataclasses import field, replace
 from enum import Enum
 

@@ -29,8 +29,6 @@ advertised URL.
 Left out: joint configurations, which no server creates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace

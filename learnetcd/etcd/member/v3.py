@@ -14,8 +14,6 @@ contains.
 Source: etcd 3.4 etcdserver/server.go, applyEntryNormal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from math import ceil

@@ -18,8 +18,6 @@ Left out: stopping when the cluster version is newer than ours. etcd treats that
 downgrade and exits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 SERVER_VERSION = "3.4.45"

@@ -20,8 +20,6 @@ from the snapshot's event history.
 Source: etcd 3.4 etcdserver/api/v2http/client.go, handleKeyWatch; etcdserver/v2_server.go.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.member import namespace

@@ -8,8 +8,6 @@ list names any; otherwise it is off.
 Source: etcd 3.4 pkg/tlsutil/cipher_suites.go; openssl-ciphers(1).
 """
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Sequence
 

@@ -10,8 +10,6 @@ sent with every request, and anyone on the network path can read it unless the U
 Source: RFC 7617 (basic authentication); etcd 3.4 etcdctl/ctlv2/command/util.go.
 """
 
-from __future__ import annotations
-
 import os
 from base64 import b64encode
 from collections.abc import Mapping

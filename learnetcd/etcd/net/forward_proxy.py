@@ -17,8 +17,6 @@ HTTPS_PROXY variables. (For discovery, both use only `--discovery-proxy`.)
 Left out: a proxy that speaks TLS itself (`https://PROXY`).
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from dataclasses import field
 from urllib.parse import unquote, urlsplit

@@ -17,8 +17,6 @@ Source: RFC 9112.
 Left out: redirects, cookies, compression. Members need none of them.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import asynccontextmanager, contextmanager, suppress

@@ -13,8 +13,6 @@ after each chunk. The body is returned with any chunked encoding removed.
 Source: RFC 9112 §6.3 (where a body ends). httptools (the parser of Node.js) finds the ends.
 """
 
-from __future__ import annotations
-
 import re
 
 import httptools

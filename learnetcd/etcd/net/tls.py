@@ -23,8 +23,6 @@ Differs: the `--trusted-ca-file` is reread after each change; etcd reads it only
 certificate revocation list must also be signed by the CA, whereas etcd accepts any list.
 """
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Iterator

@@ -15,8 +15,6 @@ key, because OpenSSL and current clients reject them. etcd does start.
 Source: RFC 8446 §6.2 (alerts: what one side tells the other before it goes); OpenSSL's sslerr.h.
 """
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Iterator
 

@@ -15,8 +15,6 @@ skips the entries that it already contains.
 Source: etcd 3.4 etcdserver/api/rafthttp/snapshot_sender.go, http.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import cast
 

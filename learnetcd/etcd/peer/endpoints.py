@@ -24,8 +24,6 @@ Differs: the peer port serves no clients. etcd also accepts their gRPC calls the
 Left out: `/members/hashkv`, which etcd members can be configured to use to compare their v3 stores.
 """
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -18,8 +18,6 @@ rejection may be temporary, so the sender retries.
 Source: etcd 3.4 etcdserver/api/rafthttp/http.go, util.go.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping
 

@@ -12,8 +12,6 @@ The `ResponseHeader` in these responses is empty. The member that the client con
 Source: etcd 3.4 lease/leasehttp/http.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.api_v2 import responses

@@ -18,8 +18,6 @@ but eight opaque bytes for etcd. Finally, a rejected AppendEntries carries its h
 Source: etcd 3.4 raft/raft.go, raft/raftpb.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import assert_never
 

@@ -9,8 +9,6 @@ Source: etcd 3.4 etcdserver/api/etcdhttp/peer.go (peerMemberPromoteHandler),
 etcdserver/cluster_util.go (promoteMemberHTTP).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import partial

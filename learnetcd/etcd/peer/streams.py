@@ -25,8 +25,6 @@ Source: etcd 3.4 etcdserver/api/rafthttp/message_codec.go, msgappv2_codec.go.
 Left out: version 1 of the append stream, which etcd 2.0 used.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterator
 from enum import Enum, IntEnum

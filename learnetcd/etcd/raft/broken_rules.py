@@ -12,8 +12,6 @@ Left out: clauses whose absence no invariant can detect, such as leaving a joint
 before starting another change.
 """
 
-from __future__ import annotations
-
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

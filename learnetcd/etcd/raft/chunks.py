@@ -10,8 +10,6 @@ chunk copies the references to the others, about 1,600 for a log of 100,000 entr
 Items are addressed by an absolute index, which does not change when the front is dropped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 SHIFT = 6

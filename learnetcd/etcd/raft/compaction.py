@@ -11,8 +11,6 @@ receives the snapshot.
 Source: Raft §7, Figure 13. Left out: sending a snapshot in chunks, which the transport does.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.raft import flow_control, replication

@@ -15,8 +15,6 @@ Source: Raft §5 and §8; Thesis §4.
 Read next: `etcd.raft.send_after_sync`.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.verdicts.facts import (
     AppendFacts,

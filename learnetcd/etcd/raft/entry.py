@@ -13,8 +13,6 @@ core interprets. An empty payload is the no-op entry that an etcd leader appends
 term.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.raft.configuration import ConfigChange, Configuration

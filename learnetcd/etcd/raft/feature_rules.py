@@ -9,8 +9,6 @@
 The last three are not part of Raft. The member, its storage and the simulated database use them.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.conditions import (
     has_committed_in_term,
     leadership_confirmed,

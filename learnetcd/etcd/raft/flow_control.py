@@ -4,8 +4,6 @@ An acknowledgment speeds replication up to a window of appends. A rejection or a
 it down to one append at a time. `progress` describes these modes. Source: etcd/raft design.md.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.raft.entry import Entry

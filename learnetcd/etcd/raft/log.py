@@ -20,8 +20,6 @@ Left out: reading entries from disk. As in etcd, a member keeps all entries sinc
 compaction in memory.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.raft.chunks import Chunks

@@ -17,8 +17,6 @@ with no consistency check, so it is small and can be acknowledged immediately. I
 commit index must never exceed the last entry that the receiver is known to have.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.configuration import ConfigChange
 from learnetcd.etcd.raft.entry import Entry, Snapshot
 from learnetcd.util.fast_dataclass import fast_dataclass

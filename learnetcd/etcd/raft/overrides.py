@@ -8,8 +8,6 @@ plain functions that a student writes. A member that serves real clients has non
 started with `learnetcd serve --impl`, so it takes no branch that begins with `if exercise :=`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import fields
 from typing import TYPE_CHECKING, Any

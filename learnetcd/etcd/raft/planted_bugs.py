@@ -5,8 +5,6 @@ member always restores its vote, and always waits for the fsync before it sends 
 its own copy. With the default rules, every branch that begins with `if planted_bugs.` is skipped.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

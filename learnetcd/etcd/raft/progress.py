@@ -20,8 +20,6 @@ Invariant: match_index < next_index.
 Source: Raft §5.3 and Figure 2; etcd/raft design.md, "Progress".
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 

@@ -21,8 +21,6 @@ Differs: when an etcd leader is the only voter, it serves a linearizable read im
 first commits an entry of its own term, because its commit index may have been lost in a restart.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.raft import election, replication

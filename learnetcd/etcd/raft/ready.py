@@ -12,8 +12,6 @@ holds them back, no host can get this order wrong (Raft Figure 2: "updated on st
 responding to RPCs").
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.entry import Entry, HardState, Snapshot
 from learnetcd.etcd.raft.messages import Message
 from learnetcd.util.fast_dataclass import fast_dataclass

@@ -15,8 +15,6 @@ in-flight appends, and moving next_index back by whole terms.
 Read next: `etcd.raft.conditions`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING

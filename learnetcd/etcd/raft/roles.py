@@ -18,8 +18,6 @@ only a `Leader` has progress. With pre-vote enabled, a candidate first checks wh
 Source: Raft §5.1, Figures 2 and 4.
 """
 
-from __future__ import annotations
-
 from dataclasses import field
 from typing import ClassVar
 

@@ -22,8 +22,6 @@ run violate an invariant. A member that serves real clients rejects broken rules
 reads, membership changes, expiry and storage are in `feature_rules`.
 """
 
-from __future__ import annotations
-
 from dataclasses import fields, replace
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES

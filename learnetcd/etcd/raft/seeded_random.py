@@ -10,8 +10,6 @@ The mixing function is SplitMix64's finalizer (Steele, Lea and Flood, 2014): thr
 multiplying and shifting on 64 bits.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 _MASK = (1 << 64) - 1

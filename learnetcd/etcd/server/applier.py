@@ -13,8 +13,6 @@ Source: etcd 3.4 etcdserver/server.go, run: entries are applied outside the Raft
 Read next: `etcd.server.transport.link`.
 """
 
-from __future__ import annotations
-
 import time
 from typing import TYPE_CHECKING
 

@@ -7,8 +7,6 @@
 Nothing runs yet: `server` starts the components.
 """
 
-from __future__ import annotations
-
 import socket
 import sys
 import time

@@ -9,8 +9,6 @@ key expiry. A held cluster (`held_cluster`) replaces it in order to pause the me
 Connections use the system clock instead, for example for idle timeouts.
 """
 
-from __future__ import annotations
-
 import time
 
 import trio

@@ -10,8 +10,6 @@ server into a different member.
 Source: etcd 3.4 etcdserver/server.go, NewServer.
 """
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from pathlib import Path

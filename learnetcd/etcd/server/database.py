@@ -12,8 +12,6 @@ together with the matching v3 store. A failed write stops the member.
 Source: etcd 3.4 mvcc/backend/backend.go.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

@@ -12,8 +12,6 @@ Otherwise, `run(effects)` amounts to `for effect in effects: perform(effect)`.
 Read next: `etcd.server.applier`.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 

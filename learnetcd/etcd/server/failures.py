@@ -8,8 +8,6 @@ state. An exception in the middle of `member.step` or a disk write leaves the st
 member that kept running could acknowledge writes that it does not have.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from traceback import extract_tb
 

@@ -25,8 +25,6 @@ than a task, so actions run in the same order whether or not it is held. The hol
 waiting action's subject and release a specific one.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from dataclasses import field

@@ -15,8 +15,6 @@ Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 Read next: `etcd.server.effect_queue`.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from functools import partial

@@ -9,8 +9,6 @@ A directory that learnetcd has already used in such a way still opens, with all 
 Source: etcd 3.6 etcdserver/apply_v2.go; etcd 3.7 etcdserver/apply/apply.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.errors import UserError

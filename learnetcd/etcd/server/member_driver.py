@@ -26,8 +26,6 @@ Source: etcd 3.4 etcdserver/raft.go (the loop of the raftNode).
 Read next: `etcd.server.group_commit`.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -7,8 +7,6 @@ systemd names in the environment. In a terminal there is no such variable, and n
 Source: systemd's sd_notify(3); etcd 3.4 etcdmain/main.go.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 from contextlib import suppress

@@ -9,8 +9,6 @@ trio runs every ready task once before it looks at timers and sockets again. If 
 `yield_if_slice_expired` share one time slice. When it is used up, they queue for the next one.
 """
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Callable

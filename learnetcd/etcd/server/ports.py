@@ -3,8 +3,6 @@
 Source: etcd 3.4 embed/etcd.go.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 from contextlib import ExitStack

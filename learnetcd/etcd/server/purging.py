@@ -3,8 +3,6 @@
 Source: etcd 3.4 etcdserver/server.go (purgeFile).
 """
 
-from __future__ import annotations
-
 import trio
 
 from learnetcd.etcd.server import server_log

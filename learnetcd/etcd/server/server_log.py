@@ -16,8 +16,6 @@ Left out: journald's own protocol. `systemd/journal` means stderr, which systemd
 Source: etcd 3.4 embed/config_logging.go.
 """
 
-from __future__ import annotations
-
 import json
 import logging
 import sys

@@ -6,8 +6,6 @@ first. This is true however it stopped; a graceful shutdown merely spares client
 Source: etcd 3.4 embed/etcd.go; pkg/osutil/interrupt_unix.go for re-raising the signal.
 """
 
-from __future__ import annotations
-
 import signal
 
 import trio

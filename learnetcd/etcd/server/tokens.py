@@ -9,8 +9,6 @@ need to authenticate again when it switches to another member, or after a restar
 Source: etcd 3.4 auth/simple_token.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 TTL_S = 300

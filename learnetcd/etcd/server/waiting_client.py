@@ -9,8 +9,6 @@ The driver calls these methods between steps of the member, so they must not blo
 exception, the driver cancels that request and calls `on_error`, and the member keeps running.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextvars import ContextVar
 from typing import Protocol

@@ -25,8 +25,6 @@ Like etcd, a running member also holds an `flock` on this file.
 Source: etcd 3.4 etcdserver/backend.go, mvcc/kvstore.go, mvcc/backend/backend.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

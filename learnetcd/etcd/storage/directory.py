@@ -26,8 +26,6 @@ directory takes the place of `wal/` and is created in the same way.
 Source: etcd 3.4 wal/util.go, etcdserver/api/snap/snapshotter.go, etcdserver/storage.go.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 

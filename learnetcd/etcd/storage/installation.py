@@ -29,8 +29,6 @@ commit index has passed it. After `--force-new-cluster`, that overwrites newer w
 Source: etcd 3.4 etcdserver/raft.go (the order of the writes), etcdserver/backend.go, etcd #10219.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.etcd.raft.entry import Snapshot

@@ -15,8 +15,6 @@ module moves it between the two.
 Source: etcd 3.4 raft/raftpb.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.request import request_id_of, with_request_id
 from learnetcd.etcd.raft.configuration import (
     Change,

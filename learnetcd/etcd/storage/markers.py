@@ -14,8 +14,6 @@ In the third line, the commit index also passes the marker, but the log is the t
 Servers and both simulated disks decide with this class. `installation` has the order of the writes.
 """
 
-from __future__ import annotations
-
 
 class PendingMarkers[Marker]:
     """The markers that are neither valid nor abandoned yet, as the WAL is read in order."""

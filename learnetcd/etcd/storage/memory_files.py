@@ -19,8 +19,6 @@ Left out: bit flips in synced data (tests inject those themselves), and disks th
 complete when it is not.
 """
 
-from __future__ import annotations
-
 import errno
 from collections.abc import Callable, Iterator
 from dataclasses import field

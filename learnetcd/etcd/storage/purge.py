@@ -18,8 +18,6 @@ snapshot. We keep the files that the log refers to.
 Source: etcd 3.4 pkg/fileutil/purge.go, etcdserver/server.go purgeFile (every 30 s).
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.storage import directory as names
 from learnetcd.etcd.storage.directory import Directory, SegmentName, SnapshotName
 from learnetcd.etcd.storage.errors import FileLockedError

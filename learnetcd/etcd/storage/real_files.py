@@ -16,8 +16,6 @@ Windows provides none of these interfaces; use WSL there.
 Source: etcd 3.4 pkg/fileutil.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import shutil

@@ -34,8 +34,6 @@ not zero, so that no altered byte goes unnoticed; etcd ignores the padding.
 Source: etcd 3.4 wal/encoder.go, wal/decoder.go, wal/wal.go.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from learnetcd.etcd.wire import crc32c, walpb

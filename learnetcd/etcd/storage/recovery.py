@@ -23,8 +23,6 @@ Source: etcd 3.4 etcdserver/server.go NewServer, wal/wal.go.
 Read next: `etcd.member.recovery`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from itertools import takewhile

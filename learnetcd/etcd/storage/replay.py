@@ -23,8 +23,6 @@ Source: etcd 3.4 wal/wal.go ReadAll, etcdctl/ctlv2/command/backup_command.go; Ra
 properties that must always hold.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.entry import NO_MEMBER, Entry, HardState, Snapshot, StoredState
 from learnetcd.etcd.raft.rules import DEFAULT_RULES, Rules

@@ -21,8 +21,6 @@ Those records were synced before the file was renamed into place, so a crash can
 Source: etcd 3.4 wal/wal.go, ReadAll and ValidSnapshotEntries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import field
 

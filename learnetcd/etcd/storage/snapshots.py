@@ -19,8 +19,6 @@ failure the file may be missing even though the log refers to it.
 Source: etcd 3.4 etcdserver/api/snap/snapshotter.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container
 
 from learnetcd.etcd.storage import directory as names

@@ -46,8 +46,6 @@ Source: etcd 3.4 etcdserver/storage.go, wal/repair.go.
 Read next: `etcd.storage.recovery`.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager

@@ -33,8 +33,6 @@ valid records after it.
 Source: etcd 3.4 wal/decoder.go isTornEntry, wal/repair.go.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from itertools import pairwise

@@ -18,8 +18,6 @@ was not using v3, and the member starts.
 Source: etcd 3.4 etcdserver/backend.go, recoverSnapshotBackend.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Iterable
 from contextlib import suppress

@@ -6,8 +6,6 @@ was restored from a backup has even before its cluster has started.
 Source: etcd 3.6 storage/schema/storage.go and membership.go.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 
 from learnetcd.etcd.member.version import Release, parse_release

@@ -38,8 +38,6 @@ Source: etcd 3.4 wal/wal.go Create, Save, cut; wal/file_pipeline.go.
 Read next: `etcd.raft.quorum`.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -32,8 +32,6 @@ Recovery, FAST 2018). We detect this corruption from the order of the writes and
 Source: etcd 3.4 wal/wal.go Save, raft MustSync.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import field

@@ -19,8 +19,6 @@ Source: etcd 2.3 error/error.go; the messages are those of etcd 3.4.
 Left out: codes that etcd still defines but no longer returns (peers and standbys in etcd 0.4).
 """
 
-from __future__ import annotations
-
 KEY_NOT_FOUND = 100
 COMPARE_FAILED = 101
 NOT_A_FILE = 102

@@ -14,8 +14,6 @@ up all of the key's watchers, so refresh events are flagged and never delivered 
 Source: etcd 2.3 store/event.go.
 """
 
-from __future__ import annotations
-
 from typing import Literal, get_args
 
 from learnetcd.etcd.store_v2.node import Node

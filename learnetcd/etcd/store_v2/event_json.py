@@ -14,8 +14,6 @@ strings are escaped as in Go, which also escapes characters that could end a scr
 Source: etcd 2.3 store/node_extern.go, store/event.go, error/error.go; Go's encoding/json.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

@@ -17,8 +17,6 @@ Source: etcd 2.3 store/ttl_key_heap.go; etcdserver/server.go, sync (every 500 ms
 Differs: keys with exactly the same deadline expire in name order. In etcd their order is random.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from typing import TypeAlias
 

@@ -17,8 +17,6 @@ partially filled one.
 Source: etcd 2.3 store/event_history.go, store/event_queue.go (a ring buffer of 1,000 slots).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.store_v2.errors import EVENT_INDEX_CLEARED, EtcdError

@@ -21,8 +21,6 @@ nothing in this package reads a clock.
 Source: etcd 2.3 store/node.go, store/node_extern.go (NodeExtern).
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.util.fast_dataclass import fast_dataclass

@@ -10,8 +10,6 @@ Source: etcd 2.3 store/store.go normalizes every path this way (Go's path.Clean 
 store/watcher_hub.go, isHidden.
 """
 
-from __future__ import annotations
-
 from functools import lru_cache
 
 ROOT = "/"

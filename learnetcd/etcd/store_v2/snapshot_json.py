@@ -27,8 +27,6 @@ Differs: in a snapshot's JSON, etcd writes a key's expiration in the member's ti
 write UTC. Both can read any time zone.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

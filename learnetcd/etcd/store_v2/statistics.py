@@ -14,8 +14,6 @@ match etcd's, and this module lists them.
 Source: etcd 2.3 store/stats.go; the deferred counting in store/store.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.store_v2.errors import (
     COMPARE_FAILED,
     NOT_A_DIRECTORY,

@@ -29,13 +29,11 @@ Differs: a key with more than 200 path components is rejected, so that a recursi
 overflow the stack. etcd accepts any depth.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import lru_cache, wraps
 from hashlib import blake2b
-from typing import Concatenate, ParamSpec, TypeAlias
+from typing import Concatenate
 
 from learnetcd.etcd.store_v2.errors import (
     COMPARE_FAILED,
@@ -69,12 +67,11 @@ from learnetcd.etcd.store_v2.tree import (
 YEAR_2000_NS = 946_684_800_000_000_000
 """2000-01-01. Earlier deadlines mean "never" (etcd 2.3 store/store.go, minExpireTime)."""
 
-Request = ParamSpec("Request")
-"""The parameters of a store method."""
-Method: TypeAlias = "Callable[Concatenate[Store, Request], Event]"
+type Method[**Request] = Callable[Concatenate[Store, Request], Event]
+"""A method of the store. `Request` stands for its parameters."""
 
 
-def counted(action: Action) -> Callable[[Method[Request]], Method[Request]]:
+def counted[**Request](action: Action) -> Callable[[Method[Request]], Method[Request]]:
     """Decorate a store method so that its successes and failures are counted."""
 
     def count(method: Method[Request]) -> Method[Request]:

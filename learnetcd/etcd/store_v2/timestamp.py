@@ -13,8 +13,6 @@ takes only about twenty lines.
 Source: RFC 3339 §5.6; Go's time.RFC3339Nano.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.store_v2.node import SECOND_NS

@@ -16,8 +16,6 @@ directory of 10,000 keys performs as well as 100 directories of 100 keys.
 Source: etcd 2.3 store/node.go, which modifies its tree in place and copies it for each snapshot.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import TypeAlias

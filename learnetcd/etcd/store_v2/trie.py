@@ -21,13 +21,8 @@ Left out: Bagwell's bitmaps, which save the space taken by empty branches, and m
 was once large keeps its branches after its keys are deleted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TypeAlias, TypeVar
 from zlib import crc32
-
-Value = TypeVar("Value")
 
 BITS = 5
 BRANCHES = 1 << BITS
@@ -36,9 +31,9 @@ LEAF_KEYS = 32
 MAX_DEPTH = 6
 """Six levels of five bits use up the hash, so a leaf at this depth can grow without limit."""
 
-Leaf: TypeAlias = dict[str, Value]
+type Leaf[Value] = dict[str, Value]
 # A tree is either a leaf or a branch, which is a tuple of 32 subtrees.
-Tree: TypeAlias = "dict[str, Value] | tuple[Tree[Value], ...]"
+type Tree[Value] = dict[str, Value] | tuple[Tree[Value], ...]
 
 
 class HashTrie[Value]:

@@ -25,8 +25,6 @@ Left out: the 100-event channel between the hub and the client, and dropping a w
 is full. The server decides how much to buffer for a slow client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -19,8 +19,6 @@ Differs: permissions remain in force while an alarm is active. In that case, etc
 let any client do anything until they are restarted.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.store_v3.account_rules import (
     ACCESS,
     ADMINISTER,

@@ -17,8 +17,6 @@ changed since, the request is rejected, because that authentication may no longe
 Source: etcd 3.4 auth/store.go.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import NamedTuple
 

@@ -17,8 +17,6 @@ each server keeps them for as long as they are in use.
 Source: etcd 3.4 auth/store.go, auth/simple_token.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.store_v3.account_rules import (

@@ -21,8 +21,6 @@ the entry. We check them before proposing it, so that a cluster with older etcd 
 consistent. A key that is attached to the lease in between is not checked.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.store_v3 import access, work
 from learnetcd.etcd.store_v3.account_rules import ROOT, Caller
 from learnetcd.etcd.store_v3.key_range import key_range

@@ -15,8 +15,6 @@ Differs: if both alarms are active and one is disarmed, the other remains in for
 until the next restart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.etcd.wire.rpcpb.internal import InternalRaftRequest

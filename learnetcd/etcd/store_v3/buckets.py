@@ -29,8 +29,6 @@ Source: etcd 3.4 mvcc/kvstore.go (restore), lease/lessor.go, etcdserver/api/v3al
 auth/store.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from struct import Struct
 from typing import NamedTuple

@@ -13,8 +13,6 @@ transaction are mutually exclusive, so both may put the same key.
 Source: etcd 3.4 etcdserver/api/v3rpc/key.go.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from learnetcd.etcd.store_v3.account_rules import MAX_NAME_BYTES

@@ -10,8 +10,6 @@ These errors depend only on the contents of the store, so every member that appl
 gets the same error.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -13,8 +13,6 @@ tombstones at the compact revision are left out, because members before etcd 3.4
 Source: etcd 3.4.34 mvcc/kvstore.go, HashByRev.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.store_v3.key_range import KeyRange
 from learnetcd.etcd.store_v3.key_space import KeySpace, Record
 from learnetcd.etcd.store_v3.revision import TOMBSTONE

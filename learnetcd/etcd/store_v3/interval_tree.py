@@ -14,8 +14,6 @@ Source: Cormen et al., Introduction to Algorithms, "Interval trees". etcd 3.4 bu
 red-black tree (pkg/adt/interval_tree.go).
 """
 
-from __future__ import annotations
-
 from hashlib import blake2b
 
 from learnetcd.etcd.store_v3.key_range import KeyRange

@@ -15,8 +15,6 @@ Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto (RangeRequest), etcdserver/ap
 (mkGteRange).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 OPEN_END = b"\0"

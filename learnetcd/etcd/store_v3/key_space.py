@@ -34,8 +34,6 @@ Each retained record uses about 250 bytes of memory in addition to its key and v
 Source: etcd 3.4 mvcc/index.go, mvcc/key_index.go, mvcc/kvstore.go, mvcc/kvstore_txn.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from hashlib import blake2b
 from itertools import islice

@@ -22,8 +22,6 @@ Left out: after an election, etcd spreads the expiry of a thousand or more lease
 seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice
 

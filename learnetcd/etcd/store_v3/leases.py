@@ -18,8 +18,6 @@ revisions on different members.
 Source: etcd 3.4 lease/lessor.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.store_v3.rules import (

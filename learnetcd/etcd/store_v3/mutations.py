@@ -12,8 +12,6 @@ Source: etcd 3.4 etcdserver/apply.go (Put, DeleteRange), mvcc/kvstore_txn.go (pu
 Read next: `etcd.member.snapshots`.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.store_v3.key_range import key_range
 from learnetcd.etcd.store_v3.key_space import KeySpace
 from learnetcd.etcd.store_v3.leases import Leases

@@ -23,8 +23,6 @@ Source: etcd 3.4 etcdserver/apply.go, mvcc/kvstore_txn.go.
 Read next: `etcd.store_v3.mutations`.
 """
 
-from __future__ import annotations
-
 from hashlib import blake2b
 
 from learnetcd.etcd.store_v3 import access, alarms

@@ -13,8 +13,6 @@ exists. Permissions can be combined: overlapping or adjacent ranges are merged.
 Source: etcd 3.4 auth/range_perm_cache.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.etcd.store_v3.key_range import KeyRange, key_range

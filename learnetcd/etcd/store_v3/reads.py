@@ -13,8 +13,6 @@ Differs: keys that tie on the sort target stay in key order. In etcd their order
 Source: etcd 3.4 etcdserver/apply.go, Range.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.store_v3.key_range import key_range

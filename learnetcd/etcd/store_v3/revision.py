@@ -16,8 +16,6 @@ chronologically:
 Source: etcd 3.4 mvcc/revision.go, mvcc/kvstore.go (appendMarkTombstone).
 """
 
-from __future__ import annotations
-
 from struct import Struct
 from typing import NamedTuple
 

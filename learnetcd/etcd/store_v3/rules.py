@@ -20,8 +20,6 @@ state.
 Source: etcd 3.4 etcdserver/apply.go, mvcc/kvstore.go, lease/lessor.go.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from functools import partial

@@ -20,8 +20,6 @@ Source: the list-of-lists design comes from Grant Jenks' `sortedcontainers`, whi
 Left out: merging short rows. A row is removed only when it is empty.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 from typing import Any, Protocol

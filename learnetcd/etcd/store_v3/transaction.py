@@ -22,8 +22,6 @@ rare, a member checks the reads before it proposes the transaction (`Mvcc.check_
 Source: etcd 3.4 etcdserver/apply.go, Txn, compareToPath, checkRequests, removeNeedlessRangeReqs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.store_v3.errors import RuleViolationError

@@ -10,8 +10,6 @@ never has to examine the watchers of other keys.
 Source: etcd 3.4 mvcc/watcher_group.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.store_v3 import interval_tree
 from learnetcd.etcd.store_v3.interval_tree import Interval, Tree
 from learnetcd.etcd.store_v3.key_range import KeyRange

@@ -8,8 +8,6 @@ One unit is one record that is read or written: a few microseconds. A server run
 needs many units outside its event loop, so that it keeps sending heartbeats.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.store_v3.key_range import key_range

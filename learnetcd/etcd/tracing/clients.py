@@ -1,7 +1,5 @@
 """Trace events about clients: their requests, responses and watches."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.tracing.event import Name, TraceEvent, Work

@@ -1,7 +1,5 @@
 """Trace events about leader election: timers, votes, terms and roles."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names

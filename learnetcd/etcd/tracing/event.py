@@ -15,8 +15,6 @@ Left out: IDs and causes. An event is identified by (member, input number, ordin
 is the input being processed. The driver knows both, so events do not need to carry them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import ClassVar
 

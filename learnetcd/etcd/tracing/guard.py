@@ -5,8 +5,6 @@ as if nothing had happened, because otherwise observing a run would change it. T
 logs the exception, and disables the tracer. (trio handles its instruments in the same way.)
 """
 
-from __future__ import annotations
-
 import logging
 
 from learnetcd.etcd.tracing.event import TraceEvent, Tracer, discard

@@ -3,8 +3,6 @@
 2026-11-22 18:52:09.001 I | elected leader (leader: 227ea1e695d5f4e5, term: 2)
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from learnetcd.util.text import printable

@@ -1,7 +1,5 @@
 """Trace events about membership changes and read indexes."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from learnetcd.etcd.tracing.event import Name, TraceEvent, Work

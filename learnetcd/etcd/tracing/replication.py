@@ -1,7 +1,5 @@
 """Trace events about log replication: appending, sending, acknowledging and committing entries."""
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from learnetcd.etcd.tracing.event import Name, TraceEvent, Work, join_member_names

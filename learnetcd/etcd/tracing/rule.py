@@ -10,8 +10,6 @@
 hypothetical states too: the *why not* feature changes one fact and evaluates the rule again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

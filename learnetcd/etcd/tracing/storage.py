@@ -1,7 +1,5 @@
 """Trace events about the disk and the store: writes, syncs, applied entries and snapshots."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.tracing.event import Name, TraceEvent, Work

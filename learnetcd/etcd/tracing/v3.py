@@ -1,7 +1,5 @@
 """Trace events about the v3 store: transactions, leases, compactions and watchers."""
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.tracing.event import Name, TraceEvent, Work

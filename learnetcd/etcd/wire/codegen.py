@@ -38,8 +38,6 @@ also known in advance:
 Source: `dataclasses` and Go's protobuf compiler generate code in the same way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import TYPE_CHECKING, Any, TypeAlias
 

@@ -17,8 +17,6 @@ Left out: protection against deliberate tampering. A CRC is not a signature.
 Source: RFC 3720 appendix B.4; Go's hash/crc32, `Castagnoli`; etcd pkg/crc.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from importlib import import_module
 

@@ -14,8 +14,6 @@ applies exactly the same bytes:
 Source: etcd 3.4 etcdserver/etcdserverpb/etcdserver.proto.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.wire.protobuf import (

@@ -28,8 +28,6 @@ merge the two, but clients never send both.
 Source: the Protocol Buffers encoding guide; etcd 3.4 etcdserverpb/rpc.pb.go.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import sys
 from collections.abc import Callable, Iterator

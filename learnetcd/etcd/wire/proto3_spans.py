@@ -7,8 +7,6 @@
 tolerates unknown fields, which it labels with their field number.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import IntEnum
 

@@ -14,8 +14,6 @@ nearly always holds the empty snapshot: `4a 0a 12 08 0a 02 28 00 10 00 18 00`.
 Source: etcd 3.4 raft/raftpb/raft.proto.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 from typing import ClassVar
 

@@ -8,8 +8,6 @@
 Source: etcd 3.4 etcdserver/api/snap/snappb/snap.proto.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.wire.protobuf import BYTES, OPTIONAL, UINT32, Field, Protobuf, Table

@@ -11,8 +11,6 @@
 Source: etcd 3.4 wal/walpb/record.proto.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.wire.protobuf import (

@@ -1,7 +1,5 @@
 """The methods that a cluster has in both editions: looking up members, waiting, and hooks."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any, TypeAlias, overload

@@ -1,7 +1,5 @@
 """The attributes that a member has in both editions."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Mapping
 from typing import Literal, NamedTuple, Self, TypeAlias

@@ -1,7 +1,5 @@
 """The attributes that a request has in both editions."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from typing import TYPE_CHECKING, Self
 

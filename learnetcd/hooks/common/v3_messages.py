@@ -1,7 +1,5 @@
 """The arguments of a v3 request, checked and turned into etcd's message."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

@@ -1,11 +1,8 @@
 """Adds an example to the error of a missing attribute, or of a method's wrong arguments."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import wraps
-from inspect import signature
 from string import Template
 from textwrap import indent
 from typing import Any
@@ -14,6 +11,7 @@ from learnetcd.errors import UserError
 from learnetcd.hooks.guesses import examples
 from learnetcd.hooks.guesses.examples import look_up
 from learnetcd.hooks.wrong_attributes import no_attribute_error
+from learnetcd.util.signatures import signature
 from learnetcd.util.text import join_with_and
 
 NETWORK_METHODS = ("partition", "isolate", "cut", "heal")

@@ -4,8 +4,6 @@
 S1, and `$name` is its name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 WIPE = 'cluster.act("lose disk $name")\ncluster.act("start $name empty")'

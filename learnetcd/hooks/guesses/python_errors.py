@@ -1,7 +1,5 @@
 """A notebook's hints, which need a cell's text. Python rejects most of these guesses itself."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ The program's code takes no time. Once all of its tasks wait, the cluster runs u
 continue: a response has arrived, a sleep or a timeout has ended, or a hook has woken it.
 """
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import ExitStack, contextmanager

@@ -6,8 +6,6 @@ A member that is down refuses the connection at once.
 Left out: authentication, and random loss, which TCP would hide.
 """
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from collections.abc import AsyncIterator, Callable, Mapping

@@ -4,8 +4,6 @@ Without `atomic_install`, a snapshot marker was never abandoned, as in etcd 3.4.
 soon as the commit index reached it, even if the old log had gone on in between.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace as with_fields
 
 from learnetcd.etcd.member.standalone import configuration_after

@@ -1,7 +1,5 @@
 """What the members of engine 1 did differently."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member import apply, leases, persistence
 from learnetcd.etcd.member.api_v3 import v3_apply, v3_clients, v3_watches
 from learnetcd.etcd.member.effects import Effect

@@ -5,8 +5,6 @@
 `packaging/expand_dataclasses.py` reads these calls, to keep compiled functions replaceable.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from types import ModuleType

@@ -1,7 +1,5 @@
 """What the simulated servers of engine 1 did differently, and what its checks left out."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.config import Config
 from learnetcd.old_files.engine_1.replacing import in_engine_1, never, nothing, replace, without

@@ -1,7 +1,5 @@
 """The settings of engine 1, in which each fix was a switch that was off by default."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, fields, replace
 from functools import cache
 

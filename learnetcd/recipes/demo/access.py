@@ -4,8 +4,6 @@ learnetcd demo lock              keys with a time to live, compare-and-swap
 learnetcd demo lock --v3         leases and transactions
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

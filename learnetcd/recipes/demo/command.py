@@ -15,8 +15,6 @@ the demo and there is no verdict. Pressing Ctrl+C or closing the terminal also s
 deletes the keys.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import tempfile

@@ -12,8 +12,6 @@ methods of `Program`, so a demo never waits for a program that has one.
 A program that gives up because the cluster is not responding is restarted, like any service.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from typing import Protocol
 

@@ -14,8 +14,6 @@ the table below. Without a leader, keys can't expire and jobs can't be completed
 waits until the cluster has been healthy for a while (`DemoRunner.settle`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable
 from contextlib import aclosing
 from dataclasses import dataclass

@@ -10,8 +10,6 @@ A recipe can only work while the cluster does, so a verdict after an outage coul
 unfairly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextlib import closing, suppress
 

@@ -1,7 +1,5 @@
 """A demo program's connection to a real cluster, which imitates the faults."""
 
-from __future__ import annotations
-
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass

@@ -12,8 +12,6 @@ The faults affect the programs, so by default the cluster has a single member, w
 the `leader` fault, it has at least three.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from functools import partial
 

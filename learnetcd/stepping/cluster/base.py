@@ -1,7 +1,5 @@
 """What simulated and real clusters have in common, which is all but rewinding and the prompt."""
 
-from __future__ import annotations
-
 import warnings
 from collections.abc import Callable, Iterable
 from itertools import permutations, product
@@ -347,7 +345,7 @@ class BaseCluster(ClientMethods, CommonCluster[Member]):
 
         display_cluster(self._runner, picture)
 
-    def draw(self, picture: str = "now", *, since: Event | None = None) -> Figure:
+    def draw(self, picture: str = "now", *, since: Event | None = None) -> "Figure":
         """Draw the cluster `now`, its messages in `space-time` since an event, or its `stage`.
 
         The pictures of `show` and of `learnetcd export` are accepted too.

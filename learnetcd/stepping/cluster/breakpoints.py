@@ -1,7 +1,5 @@
 """Running a view's session until an event that the user has typed: `VoteRejected at S2`."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.errors import UserError, did_you_mean, unknown_name_error

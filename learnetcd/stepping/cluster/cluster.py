@@ -1,7 +1,5 @@
 """The simulated cluster, which adds settings, rewinding and the prompt to `BaseCluster`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from copy import copy
@@ -210,7 +208,7 @@ class Cluster(BaseCluster):
 
     def client(
         self, name: str, member: Member | str | None = None, latency_ms: Duration = 1
-    ) -> SimulatedClient:
+    ) -> "SimulatedClient":
         """Return a `learnetcd.client.v3.Client` for `run_program`, which tries `member` first.
 
         It also has `pause()`, `resume()` and `crash()`, and `isolate`, `cut` and `heal` accept it.

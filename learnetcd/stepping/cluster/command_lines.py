@@ -10,8 +10,6 @@ with `and`. A line that is itself a command is never joined, except in a value t
 whole. The shell joins its own lines.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 

@@ -4,8 +4,6 @@ A scene command first makes a *plan*: the decisions that will reach its goal. If
 meantime, the rest of that plan is outdated.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from itertools import takewhile

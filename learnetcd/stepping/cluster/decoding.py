@@ -1,7 +1,5 @@
 """Decodes the full edition's log entries and changes of keys."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Command
 from learnetcd.etcd.member.command import decode_command
 from learnetcd.etcd.raft import entry as raft

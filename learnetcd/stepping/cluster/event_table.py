@@ -9,8 +9,6 @@ traces what happens around it, such as a crash or a lost message, so those event
 step's decision and from the world.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Answers to `why`: the session's explanations, for the objects that a program holds."""
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.events import Event
 from learnetcd.hooks import arguments

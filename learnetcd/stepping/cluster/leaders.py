@@ -1,7 +1,5 @@
 """Which member counts as the leader, when several believe that they are, or none does."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import join_member_names, member_name

@@ -7,8 +7,6 @@
 Attributes and events are read from that copy, so a slow hook never blocks trio.
 """
 
-from __future__ import annotations
-
 import atexit
 import logging
 import threading

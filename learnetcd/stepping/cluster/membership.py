@@ -4,8 +4,6 @@ With an etcd profile, the leader first makes the checks with which etcd protects
 profile `paper`, a program can find out why they exist.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError
 from learnetcd.etcd.api_v2.member_changes import CONNECTED_S, check_promote
 from learnetcd.etcd.member.request import MembershipRequest

@@ -1,7 +1,5 @@
 """A message between two members, and the faults that can befall it."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, cast
 
 from learnetcd.errors import UserError
@@ -23,7 +21,7 @@ class Message:
 
     __slots__ = ("_packet", "_runner")
 
-    def __init__(self, runner: Runner, packet: Packet) -> None:
+    def __init__(self, runner: "Runner", packet: Packet) -> None:
         self._runner = runner
         self._packet = packet
 

@@ -1,7 +1,5 @@
 """Observing one step: what the members trace, and what the step is about to overwrite."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A client's request, and how its response becomes a value or an exception."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, cast
 
 from learnetcd.errors import (
@@ -36,7 +34,7 @@ class Request[Result](CommonRequest[Result]):
 
     __slots__ = ("_runner", "_sent")
 
-    def __init__(self, runner: Runner, sent: ClientRecord) -> None:
+    def __init__(self, runner: "Runner", sent: ClientRecord) -> None:
         self._runner = runner
         self._sent = sent
 

@@ -11,8 +11,6 @@ A *step* executes one decision. A *move* is all the steps of one call, such as `
 is what a view undoes at once.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

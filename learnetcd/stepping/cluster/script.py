@@ -4,8 +4,6 @@ The script is recorded ahead of the cluster, so that the stage can show its capt
 or a hook has intervened, those steps no longer apply, and `play` plans the other commands again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from typing import NamedTuple
 

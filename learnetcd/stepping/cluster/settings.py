@@ -1,7 +1,5 @@
 """Settings: how the arguments of `Cluster` become the simulator's setup."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import fields, replace
 

@@ -1,7 +1,5 @@
 """A transaction, with the results of the Python client."""
 
-from __future__ import annotations
-
 from learnetcd.client.v3 import TxnResult
 from learnetcd.client.v3.client import result_of_transaction
 from learnetcd.etcd.api_v3.outcomes import unwrap_response

@@ -9,8 +9,6 @@ becomes
     up_to_date: (candidate_last_term, candidate_last_index) >= (last_term, last_index)
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from copy import deepcopy

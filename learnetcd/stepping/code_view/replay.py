@@ -10,8 +10,6 @@ The full edition is `learnetcd.etcd`, as opposed to `learnetcd.tiny`. A *symbol*
 functions as `module:function`.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Iterator, Sequence

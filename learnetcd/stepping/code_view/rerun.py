@@ -1,7 +1,5 @@
 """A request with which the user steps into a whole cluster of the tiny edition."""
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 RERUN_VARIABLE = "_LEARNETCD_RERUN"

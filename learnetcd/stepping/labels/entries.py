@@ -1,7 +1,5 @@
 """The labels of log entries: `x=1`, `-x`, `no-op`, `txn x=1`, `promote S4`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """Objects in the few characters that fit on a tile or a card. Any bytes are accepted."""
 
-from __future__ import annotations
-
 from functools import lru_cache
 from typing import NamedTuple
 

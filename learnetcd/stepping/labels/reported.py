@@ -5,8 +5,6 @@ of a request. That text is parsed here, once. Since a value may contain anything
 a key's `=` is kept.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """The labels of requests, made from their fields: `put x=1 (lease 7)`, `add S4`, `list Pods`."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from itertools import groupby
 

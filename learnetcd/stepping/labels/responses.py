@@ -1,7 +1,5 @@
 """The labels of what clients receive: the keys of a read, and the events of a watch."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from learnetcd.etcd.kubernetes.objects import format_object_name

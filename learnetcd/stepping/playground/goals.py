@@ -1,7 +1,5 @@
 """The playground's goals, easiest first. Each is explained once the reader has caused it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 `widgets/player/client_graph.js` draws it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Literal

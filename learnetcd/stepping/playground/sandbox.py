@@ -5,8 +5,6 @@ to a copy of the world, and a link holds the settings instead of the run. The me
 snapshots and their store is compacted, as in production.
 """
 
-from __future__ import annotations
-
 import json
 from collections import deque
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ The settings have no state of their own. They are read from the world, so a type
 them just as a click does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

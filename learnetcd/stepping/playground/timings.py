@@ -7,8 +7,6 @@ A write needs acknowledgments from only the fastest followers. The trip that cou
 completed the majority, so a slower follower does not appear at all.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command

@@ -1,7 +1,5 @@
 """Completion at the prompt: etcdctl's verbs and flags, and the cluster's keys and leases."""
 
-from __future__ import annotations
-
 import re
 import shlex
 

@@ -4,8 +4,6 @@ A shell is a deterministic function of the decisions that it has observed. It ca
 after a rewind or on another branch, a new one observes the run from its start.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.prompt.cluster.monitor import Monitor
 from learnetcd.stepping.prompt.shell.shell import Shell
 from learnetcd.stepping.session.run_tree import History

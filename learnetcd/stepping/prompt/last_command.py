@@ -3,8 +3,6 @@
 This is read from the run, so it also works for one that has been reloaded or that a program made.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import discard
 from learnetcd.stepping.prompt.follower import shell_at
 from learnetcd.stepping.prompt.shell.shell import PS1

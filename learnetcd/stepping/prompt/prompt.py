@@ -1,7 +1,5 @@
 """The prompt of a session: it runs the cluster until a typed line has had its effect."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import TYPE_CHECKING

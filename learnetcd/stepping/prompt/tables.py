@@ -1,7 +1,5 @@
 """etcdctl's tables on a narrow screen. This changes only what is shown, never what is piped."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from typing import NamedTuple

@@ -4,8 +4,6 @@ All terminals share the prompt's input line, its transcript and its files. Each 
 variables, and runs one command at a time. The name of the user's own terminal is "".
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.prompt.shell.scheduler import Job, Scheduler

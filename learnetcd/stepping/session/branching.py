@@ -8,8 +8,6 @@ recording is a separate history with its own branches, and branch names are uniq
 histories.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.errors import UserError, unknown_name_error

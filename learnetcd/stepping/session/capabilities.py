@@ -9,8 +9,6 @@
 Each session lists what it lacks in `unsupported`, with a reason that says what to do instead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum, auto
 

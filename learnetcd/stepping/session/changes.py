@@ -14,8 +14,6 @@ This is finer than the `CHANGE` step size used by scenes and `forward` (see `sim
 which stops only at elections, commits and other landmarks.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ The members' narration knows nothing about classes, so these sentences and timel
 in separately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.stepping.session.explain.subjects import Explanation, Subject

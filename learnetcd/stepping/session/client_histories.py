@@ -7,8 +7,6 @@ Writes and linearizable reads are checked first. If they pass, local reads are c
 guarantee nothing, but a stale read is worth showing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from itertools import product

@@ -10,8 +10,6 @@ parses the verb and flags and builds the request, which is intercepted before it
 Left out: verbs that need a server, such as `member` and `backup`, and `exec-watch`.
 """
 
-from __future__ import annotations
-
 import shlex
 from typing import NoReturn
 

@@ -10,8 +10,6 @@ profiles, for example) share no steps, but may begin with equal ones. In both ca
 starts just before the first step at which the decisions differ.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from itertools import zip_longest

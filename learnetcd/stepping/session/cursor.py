@@ -11,8 +11,6 @@ cancelled move's steps are discarded. After an undo, *forward* does not repeat t
 *redo* does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace

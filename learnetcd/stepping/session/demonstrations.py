@@ -4,8 +4,6 @@ A new cluster never takes a snapshot. To show one, the leader's threshold is low
 entry. Each function returns ordinary decisions, so the run can be rewound and saved like any other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.errors import UserError

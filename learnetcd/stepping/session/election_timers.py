@@ -1,7 +1,5 @@
 """Election timers: setting them all at once, to force a split vote or to prevent one."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from learnetcd.errors import UserError

@@ -4,8 +4,6 @@ During `advance`, time also passes between decisions, so that timer bars shrink 
 time is part of the user's position, and is recorded as a `PassTime` only when an action needs it.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.errors import UserError

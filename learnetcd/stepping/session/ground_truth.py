@@ -13,8 +13,6 @@ record if some members are outside it, or after a restore. Then only the members
 count, and `GroundTruth.is_complete` is false.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import StrEnum
 from functools import cached_property

@@ -11,8 +11,6 @@ No method holds the lock for more than one slice of work, so other threads never
 the only session module that is aware of threads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from threading import RLock

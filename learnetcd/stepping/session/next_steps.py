@@ -8,8 +8,6 @@ The world determines what is possible and when, and this module describes it. Th
 before anything in it happens, so that a student can predict the next step.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.views import Choice

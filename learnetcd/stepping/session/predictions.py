@@ -15,8 +15,6 @@ cluster time. The correct answer is not stored anywhere; the members' behavior d
 Left out: the score and the set of skipped questions, which the views keep.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass
 

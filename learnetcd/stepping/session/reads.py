@@ -9,8 +9,6 @@ write counts toward a read's cost if the read caused it, directly or indirectly.
 other clients continue in the meantime but are not counted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

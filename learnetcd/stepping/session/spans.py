@@ -9,8 +9,6 @@ will arrive. This module finds both by replaying the steps on a copy of the worl
 session unchanged.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import NamedTuple
 

@@ -10,8 +10,6 @@ changes it. For the v2 store, "revision" means the etcd index.
 Left out: reads within transactions, and reads that ask for a past revision.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NamedTuple
 

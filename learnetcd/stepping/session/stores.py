@@ -7,8 +7,6 @@ A key that was written through one API does not exist for the other. Only v2 has
 reads that go through the log.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import unknown_name_error
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.member import Member

@@ -1,7 +1,5 @@
 """Tells an error in a student's function from a failed assertion. Both stop a member."""
 
-from __future__ import annotations
-
 import re
 
 ERROR = re.compile(

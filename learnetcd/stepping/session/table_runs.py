@@ -6,8 +6,6 @@ caption for each term. The last caption is the table itself, and its "Why?" says
 what can be lost.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 

@@ -11,8 +11,6 @@ executes them in its own way: the apiserver in a loop like this one, the prompt 
 under trio, and the exercises as scene commands.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.member.api_v3.v3_reads import is_serializable

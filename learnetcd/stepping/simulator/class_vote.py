@@ -7,8 +7,6 @@ A recording stores each vote as a line like the one above, so later readers can 
 expected at that step, and classes can be compared. Only counts are stored, never names.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from dataclasses import asdict, dataclass, fields

@@ -14,8 +14,6 @@ therefore use binary search, and a fork shares all but the last few records.
 Left out: retries, which are up to the code that drives the world (see `calls`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from typing import ClassVar, Literal, TypeAlias

@@ -14,8 +14,6 @@ digests change between learnetcd versions and must not be stored in files. A che
 be stored, because it covers only terms, logs, stores, messages and responses.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator
 from dataclasses import fields, is_dataclass

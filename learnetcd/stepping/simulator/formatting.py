@@ -11,8 +11,6 @@ with their terms: `[x=1@1 y=2@1]`.
 Left out: full sentences. Those come from trace events, which know what happened and why.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import fields
 

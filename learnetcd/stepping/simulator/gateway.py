@@ -1,7 +1,5 @@
 """The JSON gateway of a simulated member, for the clients that speak HTTP to a real one."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import cast
 

@@ -16,8 +16,6 @@ by then. With `Setup.follows_etcd`, those that it sent in the same millisecond m
 See `disk_faults` for the other disk faults and their effects on safety.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING, assert_never
 

@@ -25,8 +25,6 @@ index and store. Messages that it sends are discarded in a replay, and the clust
 not checked, because that would require all members.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import fields
 from typing import assert_never

@@ -10,8 +10,6 @@ Left out: how a real client picks an endpoint. These use the leader, so that a w
 depends only on replication.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

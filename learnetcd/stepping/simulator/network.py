@@ -19,8 +19,6 @@ a follower while a snapshot is in flight, so without the report it would wait fo
 Left out: bandwidth, and connections that break and reconnect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from heapq import heapify, heappop, heappush

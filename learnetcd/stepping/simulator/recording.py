@@ -35,8 +35,6 @@ immediately, each decision is parsed only when it is replayed (see `LazyDecision
 Left out: handwritten recordings. Use a scene instead.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from hashlib import blake2b

@@ -12,8 +12,6 @@ Each request has exactly one text form. A word that would not parse correctly on
 as a JSON string: `put "/a b" "two words"`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from typing import Any, get_args

@@ -6,8 +6,6 @@ Left out: randomness. The decisions that `run` makes depend only on the world, w
 `checks.random_runs.random_scheduler` picks them at random.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.stepping.simulator.world import World

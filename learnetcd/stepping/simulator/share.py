@@ -10,8 +10,6 @@ The text of a run uses a small vocabulary. Giving it to the compressor as a pres
 (`ZLIB_DICTIONARY`) makes even short runs compress well.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re

@@ -12,8 +12,6 @@ same to a user, so scenes and tests compare these lines.
 Left out: timers, messages and disks, which the TUI shows separately.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.raft.entry import NO_MEMBER, Entry

@@ -24,8 +24,6 @@ current one, so the latest replays leave frames that are closer together in `_re
 Left out: storing trace events. `events(step)` regenerates them on demand.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import field
 

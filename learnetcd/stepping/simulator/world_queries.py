@@ -10,8 +10,6 @@ them once here ensures that "quiet" means the same thing everywhere.
 Left out: how the state was reached. A world does not keep its history.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from itertools import combinations

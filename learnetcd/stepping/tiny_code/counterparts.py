@@ -1,7 +1,5 @@
 """Which function of the tiny edition does the work that a caption or a box is about."""
 
-from __future__ import annotations
-
 import sys
 
 from learnetcd.etcd.raft.rules import DEFAULT_RULES

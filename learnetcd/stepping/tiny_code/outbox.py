@@ -5,8 +5,6 @@ call cannot tell. The full edition may keep a reply until its disk is done, and 
 from a follower that has not answered the previous ones.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft import messages
 from learnetcd.stepping.tiny_code.raft_copy import name_of
 from learnetcd.stepping.tiny_code.real_step import RealStep

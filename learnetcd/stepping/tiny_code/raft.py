@@ -3,8 +3,6 @@
 `code_view.notes` has the words. This module adds where the real run differs from the tiny one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial

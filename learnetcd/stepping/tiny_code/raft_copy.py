@@ -5,8 +5,6 @@ commit index, each match index, the election timer's progress, and the member's 
 rejection, pipelining and new random timeouts may differ, so no excerpt shows their values.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from learnetcd.etcd.member import inputs

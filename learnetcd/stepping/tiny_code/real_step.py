@@ -1,7 +1,5 @@
 """What one member of the full edition did in one step: its state before and after, and between."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.etcd.member.effects import Effect, SendMessage

@@ -3,8 +3,6 @@
 A v3 store's revision becomes the tiny store's index, so the numbers are those of the picture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Its format is not etcd's, which Disk shows. So the values are records, and never bytes or sizes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from functools import lru_cache, partial

@@ -6,13 +6,13 @@ its classes.
 
 from collections.abc import Callable, Iterable, Mapping
 from functools import wraps
-from inspect import signature
 
 from learnetcd import events
 from learnetcd.errors import UserError
 from learnetcd.hooks.guesses.errors import WrongArgumentsError, attribute_error, example_for
 from learnetcd.hooks.guesses.examples import look_up
 from learnetcd.hooks.hooks import ALL_EVENTS, EventTypes, parse_event_types
+from learnetcd.util.signatures import signature
 from learnetcd.util.text import join_with_and
 
 FULL_EDITION = "learnetcd.Cluster, which runs the full edition"

@@ -1,7 +1,5 @@
 """Answers to `why`: what the TUI says at the step that decided a role or a request."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.hooks.results import WhyResult

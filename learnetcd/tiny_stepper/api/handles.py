@@ -1,7 +1,5 @@
 """The members, messages and events that a `TinyCluster` hands to a program."""
 
-from __future__ import annotations
-
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any, Self, cast
 

@@ -1,7 +1,5 @@
 """The hooks of a `TinyCluster`: those for events, and the tiny edition's own trace hook."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from typing import Any

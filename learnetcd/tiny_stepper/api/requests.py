@@ -1,7 +1,5 @@
 """The requests that a program has sent to a `TinyCluster`."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable
 from typing import TYPE_CHECKING, Any

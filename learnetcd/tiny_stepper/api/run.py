@@ -1,7 +1,5 @@
 """The run of a `TinyCluster`, which a program and a notebook's player share."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.tiny_stepper.beats.moment import Command

@@ -1,7 +1,5 @@
 """`Cluster`'s durations, as the tiny edition's two constants and the simulator's latency."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.errors import UserError

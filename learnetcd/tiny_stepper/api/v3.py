@@ -1,7 +1,5 @@
 """The requests of `TinyCluster(v3=True)`: `Cluster`'s messages, translated as gRPC's are."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING

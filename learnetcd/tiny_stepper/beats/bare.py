@@ -4,8 +4,6 @@ The members do exactly the same. Their lines are not recorded, and nothing is dr
 which is most of a step's cost. To be shown, the run is played again.
 """
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats import frames
 from learnetcd.tiny_stepper.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.beats.recorder import Recorder

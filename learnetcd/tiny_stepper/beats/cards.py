@@ -1,7 +1,5 @@
 """A member as the stage draws it: its card and its log."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from itertools import combinations

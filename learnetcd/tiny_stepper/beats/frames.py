@@ -1,7 +1,5 @@
 """The world as the stage draws it: a frame, and the flights that lead to it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What a run consists of: the user's commands, and the moment after each."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property

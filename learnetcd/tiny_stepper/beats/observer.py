@@ -1,7 +1,5 @@
 """The tiny edition's stores, and what its requests wait for."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Each design has its own messages, so they are recognized by who sends them and why.
 """
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.frames.drawing import message_kind_and_label
 from learnetcd.tiny_stepper.frames.v3_labels import question_name

@@ -4,8 +4,6 @@ Since the user's last action, a step that a member in the same role has already 
 Any other step begins after the items that were listed before, but no later than its caption's call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

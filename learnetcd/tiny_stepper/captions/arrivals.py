@@ -3,8 +3,6 @@
 The code may be wrong, so each reason is given only if the member's state bears it out.
 """
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.frames import IDS
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.captions.words import (

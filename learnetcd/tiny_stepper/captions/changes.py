@@ -4,8 +4,6 @@ One input can change the role, the log and the store. Each clause comes from com
 before and after the step, so it holds for any code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from learnetcd.tiny_stepper.beats.step import Step

@@ -1,7 +1,5 @@
 """The words for a client's request, and for its response."""
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.captions.changes import clauses, joined
 from learnetcd.tiny_stepper.captions.words import Words, first_that_fits, members, short

@@ -1,7 +1,5 @@
 """The words for an input of a member's loop: a tick, a message or a command."""
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.step import Effect, Step
 from learnetcd.tiny_stepper.captions.arrivals import (
     COMMIT_RULE,

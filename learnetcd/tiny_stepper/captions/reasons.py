@@ -1,7 +1,5 @@
 """The reason for a step: the full edition's if the code is ours, and no rule after an edit."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

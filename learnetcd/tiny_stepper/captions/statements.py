@@ -4,8 +4,6 @@ The code may have been edited. A sentence is chosen only if the members' states 
 says. Any other step is told as a list of its `changes`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.tiny.raft import Entry

@@ -1,7 +1,5 @@
 """The words of a beat. They report what a member did, whether or not Raft allows it."""
 
-from __future__ import annotations
-
 from textwrap import shorten
 
 from learnetcd.tiny_stepper.beats.frames import IDS

@@ -1,7 +1,5 @@
 """The words for an item of the outline. They quote no code, because its method may be folded."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from inspect import getattr_static
 from typing import NamedTuple

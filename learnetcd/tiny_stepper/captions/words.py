@@ -1,7 +1,5 @@
 """The phrases of which captions are made."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from typing import NamedTuple, cast
 

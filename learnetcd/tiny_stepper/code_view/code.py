@@ -1,7 +1,5 @@
 """The code of a beat: of all the calls in a step, the one that its caption is about."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import replace

@@ -8,8 +8,6 @@ A message appears at the call that sends it. There is no snapshot of the members
 step, so they change all at once: at the caption's call, or at the first message if that is earlier.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import replace

@@ -3,8 +3,6 @@
 With the original code, S2's timer has 1.3 s left, not 0.4 s.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import product

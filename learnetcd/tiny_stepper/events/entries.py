@@ -1,7 +1,5 @@
 """A log entry of the tiny edition, as a program receives it."""
 
-from __future__ import annotations
-
 import json
 
 from learnetcd.hooks.entry import Entry

@@ -1,7 +1,5 @@
 """The events that follow from one member's state before and after a step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from operator import attrgetter
 
@@ -199,10 +197,10 @@ def _store_events(step: Step, *, v3: bool) -> Iterator[Event]:
             from learnetcd.tiny_stepper.events.transactions import transaction_events
 
             yield from transaction_events(step, old, requests)
-        for lease, ttl_s in new.leases.items():
+        for lease, granted in new.leases.items():
             if lease not in old.leases:
                 place = at(step.name, store, "{member} grants lease {lease:x} for {ttl_s} s.")
-                yield events.LeaseGranted(*place, lease, ttl_s)
+                yield events.LeaseGranted(*place, lease, granted.ttl_s)
         for lease in sorted(old.leases.keys() - new.leases.keys()):
             keys = sorted(text_of(key) for key, one in old.current.items() if one.lease == lease)
             place = at(step.name, store, "{member} revokes lease {lease:x}.")

@@ -6,8 +6,6 @@ Forks share their past, so a recorded event has only stand-ins for members, requ
 `api.handles.bind` replaces those with one cluster's objects, and adds the time and the step.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, NamedTuple, cast
 
 from learnetcd.events import Origin

@@ -1,7 +1,5 @@
 """All events of a step, in order, and those that belong to clients and to the network."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from itertools import permutations
 from typing import cast

@@ -58,5 +58,5 @@ def _snapshot(keyspace: Keyspace) -> str:
         api.Event(api.KeyValue(key, value or "", number, created, revision, lease))
         for key, revision, value, lease, number, created in keyspace.current.values()
     ]
-    leases = [api.Lease(id_, ttl) for id_, ttl in keyspace.leases.items()]
+    leases = [api.Lease(id_, lease.ttl_s) for id_, lease in keyspace.leases.items()]
     return api.encode([keyspace.revision, keyspace.compacted, history, leases])

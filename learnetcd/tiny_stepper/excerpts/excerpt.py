@@ -13,8 +13,6 @@ after the one that was taken are dropped. A comment stays only if it heads a par
 decisive line that has no reason of its own.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

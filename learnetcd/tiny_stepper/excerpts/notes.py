@@ -4,8 +4,6 @@ The tiny edition has run a step itself, and the full one has repeated it on a ti
 describes it as a `RaftStep`. A note says only what the member's state before and after it shows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from typing import Any

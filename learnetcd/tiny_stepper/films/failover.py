@@ -1,7 +1,5 @@
 """The film of `check tiny --stage`: an election, a write and a failover."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.tiny_stepper.beats.moment import Command

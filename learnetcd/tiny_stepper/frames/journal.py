@@ -9,8 +9,6 @@ An engine reports each message as it moves. A student's code emits no events, so
 reports a member's status after each input.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import count

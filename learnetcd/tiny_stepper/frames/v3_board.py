@@ -15,8 +15,6 @@ It needs no member and no trio, so it also draws a bare store:
 `view_model.focus.boards.with_boards` makes a beat of two boards.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from learnetcd.tiny.v3 import api
@@ -229,7 +227,7 @@ def _watcher(
 def _leases(store: Keyspace, left_ms: Mapping[int, int]) -> Iterator[Part]:
     """The leases that end first, each with its clock."""
     for id_ in sorted(store.leases, key=lambda id_: left_ms.get(id_, 0))[:MAX_LEASES]:
-        ttl_s = store.leases[id_]
+        ttl_s = store.leases[id_].ttl_s
         ring = CountdownRing(1.0, "no clock", measures="stopped-time")
         if id_ in left_ms:
             fraction = min(1, left_ms[id_] / max(1, 1000 * ttl_s))

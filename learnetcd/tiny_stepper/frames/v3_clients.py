@@ -1,7 +1,5 @@
 """The clients of a v3 store, as its picture shows them: their requests and their watchers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection
 from typing import Any, NamedTuple

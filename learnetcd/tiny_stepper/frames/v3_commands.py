@@ -1,7 +1,5 @@
 """A v3 request as an etcdctl command, so that what Data shows can be typed after `$`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.tiny.v3 import api

@@ -1,7 +1,5 @@
 """Inside's board for one beat. It shows a single moment, with the roles of that moment."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The rows of Inside's board: the client, a member's five parts, and its peers."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.tiny.raft import Entry

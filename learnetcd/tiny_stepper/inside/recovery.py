@@ -5,8 +5,6 @@
 Like a request's, these boxes come from comparing the member's states, and are numbered in order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 

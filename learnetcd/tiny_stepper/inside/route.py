@@ -7,8 +7,6 @@ A box appears when the states show that it has happened, and is numbered in that
 here knows the correct order, so code that commits before its fsync is drawn that way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

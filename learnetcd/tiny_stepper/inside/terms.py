@@ -1,7 +1,5 @@
 """The line below a caption, which explains the box that Inside has just lit, or else a term."""
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.moment import Moment
 from learnetcd.tiny_stepper.frames.v3_labels import is_read, skips_log
 from learnetcd.view_model.model import Beat

@@ -1,7 +1,5 @@
 """The calls that one request makes in the store and its watcher, with their values."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """One request of a recording, prepared for three simulated members, so that Raft can be watched."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.tiny.v3 import api

@@ -1,7 +1,5 @@
 """What becomes of a request that the user has followed down to Raft, in Kubernetes' terms."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.tiny.v3 import api

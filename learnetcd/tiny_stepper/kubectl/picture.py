@@ -8,8 +8,6 @@
 Most revisions belong to folded requests, so only those of the drawn versions get a column.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Container, Iterator, Sequence
 from dataclasses import replace

@@ -15,8 +15,6 @@ Version 2 has added `output`, `ticket`, and the lines of an outage:
 It has no responses: whichever store replays it supplies those.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import zlib

@@ -6,8 +6,6 @@
 If the code has a bug, the run ends at the first wrong response.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace

@@ -8,8 +8,6 @@ r"""A recording in words: what Kubernetes does, and below it, what the store doe
 Two thirds of the requests are Events, status updates and retries. They are *folded*: only counted.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterator

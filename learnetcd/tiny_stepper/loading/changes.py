@@ -5,8 +5,6 @@
 269          self.reset_election_timer()
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from difflib import SequenceMatcher

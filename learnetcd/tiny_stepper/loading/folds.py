@@ -5,8 +5,6 @@ The lessons list them in a file in `my_etcd/`, each with the sentence to show in
     {"raft.py": {"Raft.handle_append": "You write this method in ..."}}
 """
 
-from __future__ import annotations
-
 import ast
 import json
 from collections.abc import Iterator, Mapping, Sequence

@@ -7,8 +7,6 @@ replays the run with a guard that raises `Blocked` at that line. Both stand asid
 Left out: a call that never releases Python's global lock, such as `sum(itertools.count())`.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator, Mapping

@@ -7,8 +7,6 @@ is shown by the caller's thread, which has the terminal or the notebook's cell, 
 Left out: after a breakpoint, nothing detects an endless loop until that task's next `await`.
 """
 
-from __future__ import annotations
-
 import sys
 from bdb import Bdb
 from collections.abc import Iterator

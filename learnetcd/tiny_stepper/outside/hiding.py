@@ -1,7 +1,5 @@
 """Whether the code that a thread runs is hidden, and output that respects this."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from io import StringIO

@@ -4,8 +4,6 @@ A stand-in for a module cannot reach the calls that a library makes, such as the
 `logging.FileHandler`. In any other thread, the replacements behave like the originals.
 """
 
-from __future__ import annotations
-
 import builtins
 import io
 import logging

@@ -4,8 +4,6 @@ Python has one set of loggers for all members and for the user's own program. A 
 are attached only while it runs, so each member configures logging as if it were alone.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager

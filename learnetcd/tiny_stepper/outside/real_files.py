@@ -4,8 +4,6 @@ Writes have no buffer. A log is therefore complete after each step, and nothing 
 be flushed later.
 """
 
-from __future__ import annotations
-
 import io
 import os
 from collections.abc import Callable

@@ -5,8 +5,6 @@ Until then, its moments have the members' states, the requests and the events, b
 released code, which is deterministic and has no effect outside the simulation.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.tiny_stepper.beats.bare import BareRecorder

@@ -5,8 +5,6 @@ as before would then crash the members before the client has its response. So ea
 for the step that preceded it, such as "S1 responds", wherever that now comes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple

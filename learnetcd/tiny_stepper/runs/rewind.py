@@ -1,7 +1,5 @@
 """Going back: trio's tasks cannot be copied, so a new world repeats the earlier commands."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -7,8 +7,6 @@ names no step of Raft, so it also holds for code that has been edited. A round e
 that the user must not miss, such as a violation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple

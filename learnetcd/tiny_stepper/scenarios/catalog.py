@@ -3,8 +3,6 @@
 A mistake often fails several, and only in the first is the harm sure to follow its cause closely.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The scenarios in which a member falls behind, and must end up with the leader's store."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from learnetcd.tiny_stepper.beats.moment import Command

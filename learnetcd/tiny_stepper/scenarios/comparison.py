@@ -8,8 +8,6 @@ from the requests alone, so no change of timing can alter them. A copy may add f
 errors, and accept options that the original refuses. None of that is compared.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Generator, Iterator, Mapping, Sequence

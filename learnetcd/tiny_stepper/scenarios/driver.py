@@ -3,8 +3,6 @@
 They wait for events, and not for a number of steps, so that they fit any correct design.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterator
 from http import HTTPStatus
 from typing import NamedTuple

@@ -4,8 +4,6 @@ Most edits change a run from its first step on. These scenarios start with the f
 harm follows that step closely.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.tiny_stepper.beats.moment import Command

@@ -1,7 +1,5 @@
 """The scenarios that crash members or cut them off."""
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import (
     NO_LEADER,

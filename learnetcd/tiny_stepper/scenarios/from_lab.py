@@ -4,8 +4,6 @@ The lab's steps are far cheaper than ours, so it can try hundreds of runs, and s
 fails. Here, the clock stands still while its events are repeated, so no timer adds any.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import Counter

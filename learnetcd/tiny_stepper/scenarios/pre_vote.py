@@ -1,7 +1,5 @@
 """The project `pre-vote`: a member that cannot win starts no election (Ongaro's thesis, §9.6)."""
 
-from __future__ import annotations
-
 from learnetcd.tiny_stepper.beats.moment import Command
 from learnetcd.tiny_stepper.scenarios.driver import (
     ELECTION_MS,

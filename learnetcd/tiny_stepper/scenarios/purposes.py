@@ -5,8 +5,6 @@ them. A key is a piece of a line, and `"*"` stands for the other lines, and for 
 The files that only start a process have no tables, because their docstrings say enough.
 """
 
-from __future__ import annotations
-
 import ast
 import tomllib
 from collections.abc import Iterator

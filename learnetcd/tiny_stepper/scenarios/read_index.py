@@ -3,8 +3,6 @@
 `Safety` notices a stale read. The driver's `situation` then says what made that read difficult.
 """
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from learnetcd.tiny_stepper.beats.moment import Command

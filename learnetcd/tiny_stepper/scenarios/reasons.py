@@ -10,8 +10,6 @@ The text is about the original line, so it stays true whatever the edit. A line 
 does not list gets its text from `purposes`.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import Counter

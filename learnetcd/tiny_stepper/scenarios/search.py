@@ -5,8 +5,6 @@ one more, and the exchanges of `checks.tiny` come last, because they have no run
 does little work each time that it is polled. It leaves out the random runs of `check tiny`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The scenarios `store` and `forward`: what clients may expect of a healthy cluster."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, Driver, Script, require

@@ -1,7 +1,5 @@
 """A trial: one scenario on one copy. Its run ends at the step in which something goes wrong."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The parts of the project `ttl`. Each starts a new cluster, so that it is quick to replay."""
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from http import HTTPStatus
 

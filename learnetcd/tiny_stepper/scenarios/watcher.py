@@ -4,8 +4,6 @@ A failed scenario stops early, so repeating its actions would not show that a fi
 whole scenario is played again instead, unless the user has added an action of their own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What a member's tasks do in one step: their calls, and where one task hands over to another."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from inspect import currentframe
 from traceback import walk_stack

@@ -7,8 +7,6 @@ A notebook and the TUI have event loops of their own, and a run must stand still
 presses of a key, so it cannot share their thread.
 """
 
-from __future__ import annotations
-
 import builtins
 import sys
 import weakref

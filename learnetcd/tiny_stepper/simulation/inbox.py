@@ -1,7 +1,5 @@
 """A member's inbox, which reports what the loop takes from it, or why it takes nothing."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from contextvars import ContextVar

@@ -1,7 +1,5 @@
 """The trio instrument that traces the members' tasks, and records their `Activity`."""
 
-from __future__ import annotations
-
 import sys
 from inspect import currentframe
 from traceback import walk_stack

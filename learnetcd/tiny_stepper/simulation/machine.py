@@ -4,8 +4,6 @@ Its tasks stop at *gates*, which the world opens one at a time. Each is a delay 
 can have too: before its loop takes an input, during an fsync, and on a slow socket.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextvars import ContextVar, copy_context
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 This is how a WAL may have any format, and any number of files.
 """
 
-from __future__ import annotations
-
 from contextvars import copy_context
 from functools import cached_property
 from hashlib import sha256

@@ -1,7 +1,5 @@
 """Raft's guarantees: one leader in a term, no lost entry or vote, equal stores, no stale read."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """A member's tasks: what each is called, and where it waits."""
 
-from __future__ import annotations
-
 from types import FrameType
 
 from trio.lowlevel import Task

@@ -3,8 +3,6 @@
 Nothing happens by itself. Each coroutine causes one thing, and returns once every task waits again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import wraps

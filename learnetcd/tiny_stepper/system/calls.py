@@ -1,7 +1,5 @@
 """The functions of `os` and `os.path`, on the disk of the member that is running."""
 
-from __future__ import annotations
-
 import errno
 import os
 import posixpath

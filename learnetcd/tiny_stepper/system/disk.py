@@ -11,8 +11,6 @@ was not synced. Of the possible outcomes, this disk chooses a harmful one.
 Left out: a new directory is durable at once, and a file's bytes reach the disk in order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """`open` and `tempfile` on the simulated calls, with Python's own buffers."""
 
-from __future__ import annotations
-
 import io
 import os
 from collections.abc import Callable

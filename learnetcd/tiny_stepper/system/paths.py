@@ -1,7 +1,5 @@
 """`pathlib.Path`: on the simulated calls inside a data directory, and the real one elsewhere."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Which disk a call is for. The path decides: only the data directories are simulated."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable

@@ -1,13 +1,11 @@
 """What the tiny edition's modules get when they import `os`, `trio` and the like."""
 
-from __future__ import annotations
-
 import os
 import random
 from collections.abc import Callable, Mapping
 from fnmatch import fnmatchcase
 from importlib import import_module
-from inspect import isclass, isfunction, signature
+from inspect import isclass, isfunction
 from pathlib import PurePath
 from types import SimpleNamespace
 from typing import Any
@@ -21,6 +19,7 @@ from learnetcd.tiny_stepper.outside.hiding import unless_hidden
 from learnetcd.tiny_stepper.system import calls, files, paths, threads
 from learnetcd.tiny_stepper.system.routing import routed
 from learnetcd.tiny_stepper.system.unsupported import Unsupported, unsupported
+from learnetcd.util.signatures import signature
 
 F_FULLFSYNC = 51
 

@@ -4,8 +4,6 @@ A worker's function runs at once, to its end. Its task then waits out each fsync
 that the function called, and a power failure meanwhile finds the disk as it was in that call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from functools import partial

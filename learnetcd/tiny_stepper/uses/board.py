@@ -232,7 +232,7 @@ def _lease_card(
     if (left := left_ms.get(current.lease)) is None:
         ring = CountdownRing(1.0, "stopped", measures="stopped-time")
         return Card((Text("until etcd has a leader", "bad"),), ring=ring)
-    fraction = min(1, left / max(1, 1000 * store.leases[current.lease]))
+    fraction = min(1, left / max(1, 1000 * store.leases[current.lease].ttl_s))
     ring = CountdownRing(fraction, f"{left / 1000:.1f} s")
     owner = _owner(current)
     if owner not in state.programs:

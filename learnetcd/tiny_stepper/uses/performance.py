@@ -147,7 +147,7 @@ class Performance(TinyCluster):
         fading = [
             lease
             for lease, left_ms in self._left_ms().items()
-            if left_ms < 500 * store.leases[lease] and _has_keys(store, lease)
+            if left_ms < 500 * store.leases[lease].ttl_s and _has_keys(store, lease)
         ]
         gone = before.leases.keys() - store.leases.keys()
         if gone:  # a program may have revoked some

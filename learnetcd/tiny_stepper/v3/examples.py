@@ -1,7 +1,5 @@
 """A command for each v3 request, which the menu puts into the prompt. Each fits the store."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator

@@ -11,8 +11,6 @@ A transaction's three parts follow on further lines, each up to an empty one, as
 This loads a part of the full edition, so import it only when a command has been typed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace

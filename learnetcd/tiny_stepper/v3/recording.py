@@ -4,8 +4,6 @@ The simulated members start from a snapshot, so a rewind repeats nothing that ca
 requests and the store are real. The leader and the timing are not.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Any
 

@@ -5,8 +5,6 @@
 A press also ends at a fault, at a new leader, at the end of a lease, and after a wait.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The captions for a v3 client: what it sends, and what its response or its notification means."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.tiny.v3 import api

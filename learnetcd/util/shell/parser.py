@@ -9,8 +9,6 @@
 It also skips the prompt of another shell, which is often copied along with a command.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -5,8 +5,6 @@ kubectl -n kube-system exec etcd-node1 -- etcdctl member list
 docker exec -it etcd etcdctl endpoint health
 """
 
-from __future__ import annotations
-
 import getopt
 import re
 from collections.abc import Sequence

@@ -8,8 +8,6 @@
 Whatever else means something to bash is refused by name, and never taken literally.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import Literal, NamedTuple, TypeAlias
 

@@ -6,8 +6,6 @@ where they are. A branch that did not run becomes `…` if it would separate the
 and so does a `case` above them.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection, Iterator

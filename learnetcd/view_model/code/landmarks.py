@@ -6,8 +6,6 @@
 They rely only on the names of methods and attributes, which the rest of the program fixes.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from typing import NamedTuple

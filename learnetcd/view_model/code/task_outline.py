@@ -7,8 +7,6 @@
 Only the tiny edition runs its tasks in the simulator, so other runs have no outlines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import NamedTuple

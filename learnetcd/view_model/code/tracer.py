@@ -4,8 +4,6 @@ It sees the current thread only. A coroutine is one call, however often it is su
 frame's `f_trace` is cleared: the rest is then recorded as another call.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping

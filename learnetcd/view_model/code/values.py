@@ -6,8 +6,6 @@ No code of the traced program runs here, so looking cannot change the run. A cal
 the value that the tracer saw it return. Whatever cannot be read that way is left out.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 from collections import Counter

@@ -8,8 +8,6 @@ which its outcome came. The last of them is the *decisive* one, which the pane e
 known which statements did a call's *work*, those are decisive, with the condition that led to them.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace

@@ -10,8 +10,6 @@ The unit of width is the view's own. `widgets/player/log_columns.js` has the sam
 browser, which measures its own text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from itertools import pairwise
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """What both editions say when a request is lost, or a member has forgotten what is committed."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.util.text import describe_entries

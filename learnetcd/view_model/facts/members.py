@@ -1,7 +1,5 @@
 """What is true of a member, although it may not know it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from typing import NamedTuple

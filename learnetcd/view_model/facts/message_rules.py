@@ -1,7 +1,5 @@
 """What Raft requires of each kind of message, whatever a student's code then does with it."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.model.reason import Reason
 
 RULES = {

@@ -1,7 +1,5 @@
 """Messages as they are drawn, in both editions."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.view_model.labels.entries import brief_label, message_label

@@ -1,7 +1,5 @@
 """The network in a frame: its links, and the groups that can still reach each other."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from itertools import combinations
 

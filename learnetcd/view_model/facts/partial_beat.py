@@ -1,7 +1,5 @@
 """A beat as far as one of its calls, which the picture shows while the user steps through them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.view_model.code.task_outline import OutlineItem

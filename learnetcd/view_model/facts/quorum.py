@@ -6,8 +6,6 @@ The voters that count come first, so that they fill the way to the majority line
 still count follow, and those that cannot come last.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Literal, NamedTuple

@@ -7,8 +7,6 @@ A race is the first part of a timeout's beat. That beat has been computed by the
 hold back whatever names the winner.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from typing import NamedTuple

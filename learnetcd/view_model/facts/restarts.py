@@ -1,7 +1,5 @@
 """What a restart shows: which member it is, and what that member has to learn again."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.model import Beat, Member
 
 SAVED_COMMIT = "This run follows the Raft paper. etcd saves a recent commit index in its WAL."

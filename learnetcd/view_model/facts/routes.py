@@ -3,8 +3,6 @@
 A step keeps its ID and its number wherever it is drawn.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.util.text import member_name

@@ -3,8 +3,6 @@
 No member knows this. A candidate still hopes for the vote of a member that is down.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Whose election timers are known, and whose run down."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.model import Frame, Member
 
 

@@ -5,8 +5,6 @@ caption names. They bring their context with them, such as the row of a tile. Ev
 change, such as the version that makes a belief stale, comes in through `BoardRow.evidence`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Messages that name their entries. Beside a write of `x=3`, `ack 3` or `commit 3` is misread."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

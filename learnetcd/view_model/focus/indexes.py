@@ -1,7 +1,5 @@
 """The commit, match and next indexes, which appear on request, or when a beat is about them."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.view_model.model import Beat, Frame, Member

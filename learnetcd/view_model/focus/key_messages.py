@@ -13,8 +13,6 @@ A *dot* is a message without a label. The *subjects* are the IDs of the elements
 about, and a *cause* is a delivered message that is among them, or is like one that is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import dropwhile

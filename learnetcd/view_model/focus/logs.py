@@ -1,7 +1,5 @@
 """The picture of the logs: Raft's beats, with each frame laid out as a log grid."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.view_model.facts.members import OWN_CODE

@@ -4,8 +4,6 @@ A computed caption is composed from nouns. A written caption is plain text, in w
 noun if it is exactly the name of an object: `S2`, `x=2`, `Ann`, or a key on a board.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import replace
 from typing import NamedTuple

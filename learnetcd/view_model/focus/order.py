@@ -1,7 +1,5 @@
 """The rules that decide what is shown beside a caption, in the order in which they apply."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 
 from learnetcd.view_model.focus.entry_names import with_entry_names

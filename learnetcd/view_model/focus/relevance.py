@@ -21,8 +21,6 @@ author, or else *computed*. Each public function is a rule, and `order` applies 
 A *rank* is a tuple of criteria, the most important first. The highest rank wins.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import replace

@@ -5,8 +5,6 @@ the link that it cut, or the meter that it filled. A scene can list others in a 
 At most one subject is an entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -1,7 +1,5 @@
 """The labels of entries and messages that both editions have."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.labels.label import Label
 
 NO_OP = Label("no-op", verb="no-op")

@@ -11,8 +11,6 @@ Characters are chosen in order of importance until the width is used up. Each ru
 becomes an ellipsis.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left, bisect_right
 from collections.abc import Callable, Collection, Iterable, Iterator

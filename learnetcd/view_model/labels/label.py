@@ -10,8 +10,6 @@ A label is a string, so it fits any text field of a picture. String operations a
 plain text; to add words and keep the parts, write `Label("saves ", label)`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import lru_cache
 from typing import Literal, NamedTuple, Self, cast

@@ -5,8 +5,6 @@
 ['…/web/node1=', '10.0.0.1:8080']
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 

@@ -3,8 +3,6 @@
 The caption "Nothing more will happen" needs a look ahead, which costs more than the beat itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -1,7 +1,5 @@
 """Which beats a timeline shows: of a long idle stretch, only the last."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

@@ -9,8 +9,6 @@ A *meter* counts votes or copies toward a majority, and a *tally* is a meter of 
 comment, such as `fig8`, is a scene that shows the rule; commands reproduce it in a new run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Literal

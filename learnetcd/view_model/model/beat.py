@@ -9,8 +9,6 @@ A beat is immutable and contains only numbers, strings and tuples, so `to_json` 
 browser. The words of its picture are in it too, so that all views say the same.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, replace
 from itertools import groupby

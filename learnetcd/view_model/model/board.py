@@ -17,8 +17,6 @@ TUI's `painters/board.py`. Inside's board is not drawn as rows, but as `member_m
 All text may come from a user, so renderers must escape it, and fit it with `fit_label`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Literal

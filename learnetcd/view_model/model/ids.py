@@ -1,7 +1,5 @@
 """The IDs by which captions, selections and pictures refer to the same thing."""
 
-from __future__ import annotations
-
 
 def message_id(sender: int, receiver: int, number: int, copy: int) -> str:
     """The id of a message between two members."""

@@ -10,8 +10,6 @@
 renderer knows nothing about Raft.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal

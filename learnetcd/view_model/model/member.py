@@ -6,8 +6,6 @@ These are the member's own beliefs, which may be outdated. What only an observer
 of its own, such as `outdated` or `conflicts`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

@@ -8,8 +8,6 @@ Whatever runs a cluster says what a message means, as a `Gist`. Only `FORMS` has
 Where a label is still too wide, `fit_label` shortens it by its abbreviations.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.view_model.labels import Label, abbreviation

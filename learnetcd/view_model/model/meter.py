@@ -6,8 +6,6 @@ It has only what its owner has heard, so a copy whose acknowledgment is in fligh
 `facts.meters` builds and words them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

@@ -5,8 +5,6 @@ waiting…          waiting…            all that the client knows
 for a majority    (request lost)      what an observer of the whole cluster sees
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 

@@ -12,8 +12,6 @@ an occurrence can have names for what it has established, such as `saved-1-2`. A
 refer to an fsync in an earlier beat, of which it knows only the result.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 Party = int | str

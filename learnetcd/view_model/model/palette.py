@@ -8,8 +8,6 @@ and `dim` text. Members and entries never recede, because their color is their r
 A subject among them gets an outline.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 

@@ -5,8 +5,6 @@ rule         An entry is committed once the leader knows that a majority has it 
 guarantee    It can never be lost: every future leader needs a vote from that majority, and ...
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.view_model.model.kinds import Topic

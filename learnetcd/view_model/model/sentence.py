@@ -13,8 +13,6 @@ In the Raft picture, the IDs are:
     snapshot-1
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 from itertools import groupby

@@ -9,8 +9,6 @@ in the order of their names. The key that a step is about comes first, then thos
 then the latest writes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from types import MappingProxyType

@@ -1,7 +1,5 @@
 """What a run asks of the user: goals to reach, and questions to answer."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from string import ascii_uppercase
 

@@ -1,7 +1,5 @@
 """What the title of a run says: its default names, and the marks of unusual conditions."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.labels import Label
 
 PLAIN_TITLE = "A Raft cluster"

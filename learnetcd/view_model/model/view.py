@@ -3,8 +3,6 @@
 view.beat.caption, view.number, len(view.stops)     # "S2 becomes the leader.", 3, 9
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Parses the text typed after a key: `x=1` after P, `x watch` after G, `skew 900` after Z."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 

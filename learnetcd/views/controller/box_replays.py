@@ -4,8 +4,6 @@ A change of picture never moves the run. The line below the caption makes the of
 press of Next takes it up (`box_walk`).
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.etcd.tracing import member_name

@@ -1,7 +1,5 @@
 """The user's way through the calls of a run's steps, which Back retraces one call at a time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

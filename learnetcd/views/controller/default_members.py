@@ -1,7 +1,5 @@
 """Which member a key acts on if none is selected, in either edition."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.view_model.model import Member

@@ -6,8 +6,6 @@ The names are the settings in `etcd.raft.config`, spelled with hyphens. A test c
 the profiles.
 """
 
-from __future__ import annotations
-
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

@@ -1,7 +1,5 @@
 """A session's sentences as the user reads them, and the code behind them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.session.views import Narration

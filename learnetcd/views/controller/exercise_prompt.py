@@ -8,8 +8,6 @@
 count as commands. An incident has them too. Anywhere else, this is an ordinary prompt.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 from weakref import WeakKeyDictionary
 

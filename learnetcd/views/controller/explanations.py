@@ -7,8 +7,6 @@ a candidate                         why hasn't it won?
 anything else                       why is it so?
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.errors import UserError

@@ -6,8 +6,6 @@ Every term that a lesson marks up ({term}`quorum`) must be defined here; `learne
 reports any that are missing.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

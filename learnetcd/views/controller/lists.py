@@ -6,8 +6,6 @@ The TUI shows a list as filterable rows, `--narrate` prints it line by line, and
 to the browser.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -8,8 +8,6 @@ So does the *debrief*, whose *findings* say what came of their commands, includi
 and whose *prices* say what the repair has cost. The *film* shows the same moments on the stage.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -6,8 +6,6 @@
 The race was computed to its end before it was shown, so that end remains as a branch.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, replace

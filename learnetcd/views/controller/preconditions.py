@@ -10,8 +10,6 @@ that the session must have, and a check of the cluster, which calls the code tha
 Left out: the text that a user has yet to type, such as a key or a file name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, NamedTuple
 

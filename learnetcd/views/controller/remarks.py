@@ -1,7 +1,5 @@
 """What Cluster adds to a caption in the user's own run. A scene's author says such things."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.request import V3MemberResponse

@@ -1,7 +1,5 @@
 """The keys that move through a run without a session, as `acts/stepping.py` does for a session."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -4,8 +4,6 @@ A *move* is what one key or click does: a step, a jump, or an *action* such as a
 notebook's cells do to the run between two moves counts as one more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import NamedTuple

@@ -7,8 +7,6 @@
 Left out: saving the score between runs. The TUI stores it in a file.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -6,8 +6,6 @@ They take a newcomer from the first election to Raft's most surprising rule. The
 other scenes by topic.
 """
 
-from __future__ import annotations
-
 START_HERE = {
     "first-leader": "A timer expires, and two of three votes elect a leader.",
     "one-write": "A client writes a key, which commits once it is on two disks.",

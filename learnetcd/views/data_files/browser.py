@@ -4,8 +4,6 @@ A *picture* is a view of the log or of the store, and a *step* is one entry or o
 Each picture keeps its own step, because the files do not say which entry produced which revision.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator
 

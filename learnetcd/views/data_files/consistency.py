@@ -6,8 +6,6 @@ the snapshot, and the log must run from that snapshot to the commit index withou
 Each check records what it finds in the `DataFiles` that it is given.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

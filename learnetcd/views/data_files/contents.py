@@ -3,8 +3,6 @@
 Each reader reports the damage within its own files. `consistency` then compares them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from contextlib import suppress
 from dataclasses import replace

@@ -5,8 +5,6 @@ short batches, and repeat a batch if a commit completed during it. A stored vers
 so the batches fit together, except that a compaction may remove versions in between.
 """
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable
 from contextlib import suppress

@@ -11,8 +11,6 @@ Items 0, 1, 2 ... are the positions of entries. Items -1, -2 ... are the WAL's f
 damage.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """What a log entry requests. The log has no outcomes, such as the branch of a transaction."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """What all readers report: their progress, and damage together with what to do about it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Literal

@@ -3,8 +3,6 @@
 It holds no values, so its size does not depend on theirs.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Callable
 from dataclasses import dataclass

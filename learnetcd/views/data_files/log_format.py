@@ -9,8 +9,6 @@ At startup, etcd decodes every entry after its snapshot, even if the database ha
 Source: etcd 3.6 etcdserver/apply_v2.go; etcd 3.7 etcdserver/apply/apply.go.
 """
 
-from __future__ import annotations
-
 import re
 from array import array
 from bisect import bisect_left, bisect_right

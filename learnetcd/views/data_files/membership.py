@@ -4,8 +4,6 @@ The database has a list too, which etcd uses from 3.6 on. Earlier releases let i
 by 3.4 leaves the old cluster's members in it, and 3.5 before 3.5.20 does not save a promotion.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Sequence

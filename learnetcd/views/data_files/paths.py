@@ -1,7 +1,5 @@
 """Which of etcd's files a path refers to."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from dataclasses import dataclass

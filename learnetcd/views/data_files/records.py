@@ -8,8 +8,6 @@ Source: bbolt's tx_check.go; etcd 3.4 lease/lessor.go, auth/store.go, mvcc/kvsto
 storage/schema/.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import struct

@@ -8,8 +8,6 @@ key can be a secret too, as in `/sessions/4f9a`, so a hidden key keeps only its 
     /ann@example.com/cart       (hidden)
 """
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass, fields, is_dataclass, replace

@@ -1,7 +1,5 @@
 """The report that `learnetcd replay` prints for a member's files. It never contains values."""
 
-from __future__ import annotations
-
 import textwrap
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator

@@ -8,8 +8,6 @@ Each step shows an *item*: the position of a version in the `KeyIndex`. A deleti
 tombstone, whose `version` field is 0.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

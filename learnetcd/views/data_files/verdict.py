@@ -5,8 +5,6 @@ that is known to stop it, because etcd starts on much else, silently and with da
 It follows the release that wrote the files. There is no verdict on a format that we do not know.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from itertools import groupby

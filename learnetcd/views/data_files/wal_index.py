@@ -5,8 +5,6 @@ and continues with the next file. It holds one file in memory at a time, and rea
 when it is shown. The log may have holes, where a snapshot from the leader or damage interrupts it.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left
 from collections.abc import Callable, Sequence

@@ -12,8 +12,6 @@ change; `[1→4]` means created at 1 and modified at 4.
 Left out: other members, which apply the same entries and so end up with identical stores.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from textwrap import wrap

@@ -16,8 +16,6 @@ The image has a column for each page, and a row for each level of the tree.
 Left out: files of more than `MAX_PAGES` pages, and nested buckets, which etcd does not use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Figures of a run, for `draw`."""
 
-from __future__ import annotations
-
 from math import inf
 
 from learnetcd.errors import unknown_name_error

@@ -12,8 +12,6 @@ It is computed from the records, because our own store links its records and has
 Source: etcd 3.7 server/storage/mvcc/key_index.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

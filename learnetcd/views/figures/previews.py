@@ -5,8 +5,6 @@ film_strip(stage)                   up to three frames with their captions, for 
 animation(session)                  one animated SVG image
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -12,8 +12,6 @@ gap is a pair of disjoint groups that can make conflicting decisions.
 Source: Raft §5.4.3; `learnetcd/etcd/raft/quorum.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import combinations
 from textwrap import wrap

@@ -7,8 +7,6 @@ lists the members in each role.
 Source: Raft Figure 4; Thesis §9.6 for pre-vote.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.roles import FIRST_ROLE, TRANSITIONS
 from learnetcd.stepping.session.views import ClusterView
 from learnetcd.views.figures.canvas.figure import Figure

@@ -20,8 +20,6 @@ Every image begins with a title and a description for screen readers.
 Source: W3C, Scalable Vector Graphics 2, §5.8 (title and desc) and §13.2 (currentColor).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import cache, lru_cache
 from html import escape

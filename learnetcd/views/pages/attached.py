@@ -1,7 +1,5 @@
 """The pages that attached servers cannot fill. They are not offered, and never drawn as empty."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.real.member_status import MAX_KEYS, MAX_V3_KEYS
 from learnetcd.stepping.session.real.read_only import ReadableSession, ReadOnlySession
 from learnetcd.views.pages.subject import Subject

@@ -1,7 +1,5 @@
 """What was different between two branches: where they part, and how each one ends."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.stepping.session.comparison import common_prefix_length

@@ -1,7 +1,5 @@
 """The causes of a selected row or message, as a list."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.model import Arrow, Divider, Note

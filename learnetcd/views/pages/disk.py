@@ -8,8 +8,6 @@
 A record's bytes are a page of their own.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.raft.entry import Snapshot

@@ -3,8 +3,6 @@
 etcd also encodes fields that have their default value, so a long run of those becomes one field.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from itertools import groupby

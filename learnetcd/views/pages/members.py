@@ -1,7 +1,5 @@
 """The sections about one process: a member's Raft state and its tasks, and the proxy."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.views import Mark, MemberView, PeerView
 from learnetcd.view_model.target import Target
 from learnetcd.views.figures.canvas.symbols import (

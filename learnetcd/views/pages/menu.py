@@ -1,7 +1,5 @@
 """The menu of what is possible now, and its search, which also takes a command."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Such a run may execute a student's code, so the text says what Raft requires of the receiver.
 """
 
-from __future__ import annotations
-
 from textwrap import shorten
 
 from learnetcd.tiny_stepper.frames.drawing import NOUNS

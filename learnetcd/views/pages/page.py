@@ -7,8 +7,6 @@ A page has no width, so each view lays it out for itself. `to_json` converts it,
 each block names its class in `kind`. Any text may be the user's, so views must escape it.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from typing import Literal, NamedTuple
 

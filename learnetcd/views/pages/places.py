@@ -1,7 +1,5 @@
 """The menu's items that lead somewhere: tabs, pictures, scenes, exports and profiles."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.session import Session
 from learnetcd.view_model.pictures import TITLES
 from learnetcd.views.controller.controller import Controller

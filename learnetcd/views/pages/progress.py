@@ -1,7 +1,5 @@
 """The sections about a whole run: what has happened, can happen and must hold, and its settings."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.views import Narration
 from learnetcd.util.text import format_ms
 from learnetcd.view_model.target import Target

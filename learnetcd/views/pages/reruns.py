@@ -1,7 +1,5 @@
 """The request with which Enter steps from a box of Inside into the tiny edition."""
 
-from __future__ import annotations
-
 import posixpath
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

@@ -1,7 +1,5 @@
 """Code, for a session: the function that mattered in the beat, or last ran for the selection."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.tracing import TraceEvent, clients

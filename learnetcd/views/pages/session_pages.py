@@ -1,7 +1,5 @@
 """Which pages a session has, and the function that builds each."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ In the picture inside a member, the stages of its request come first, or else af
 the lit box.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.explain.subjects import Explanation
 from learnetcd.views.controller.explanations import explain_target

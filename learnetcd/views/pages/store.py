@@ -10,8 +10,6 @@ The history is expanded for the keys that the selected revision changed, or else
 The v2 store is shown if the run uses it.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.views import KeyspaceView, KeyView
 from learnetcd.stepping.session.views.v3_store import V3KeyView, V3StoreView
 from learnetcd.stepping.simulator.setup import V2, V3

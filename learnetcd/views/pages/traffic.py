@@ -12,8 +12,6 @@ Simulated members exchange Python values. The bytes are those that the same code
 socket.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import groupby

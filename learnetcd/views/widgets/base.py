@@ -1,7 +1,5 @@
 """The base class of our widgets."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 import anywidget

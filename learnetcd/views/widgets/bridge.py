@@ -10,8 +10,6 @@ A race of the timers is the first part of a beat that Python has already compute
 has `shown_ms`, the cluster's time in the picture, and acts at that time. So does a notebook's cell.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

@@ -5,8 +5,6 @@ our code would not explain it. The cell still fails. A wrong guess at the API sh
 what to write. All other errors keep their tracebacks.
 """
 
-from __future__ import annotations
-
 import linecache
 import re
 import sys

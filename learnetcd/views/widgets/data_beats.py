@@ -1,7 +1,5 @@
 """The picture Data for a tiny cluster's player. As in the TUI, one beat is one request."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.tiny_stepper.runs.rounds import MAX_STEPS, Round

@@ -1,7 +1,5 @@
 """How a cluster appears in a notebook: as a player, or without widgets as a still."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from importlib.util import find_spec
 from typing import TYPE_CHECKING

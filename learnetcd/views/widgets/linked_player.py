@@ -5,8 +5,6 @@ costs more than a hundred steps do. A player is therefore redrawn when a cell en
 cell only after a pause, such as a `time.sleep` in an animation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager, redirect_stdout
 from io import StringIO

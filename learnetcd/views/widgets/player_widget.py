@@ -6,8 +6,6 @@
 Running a cell again creates a second cluster and leaves the first unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any

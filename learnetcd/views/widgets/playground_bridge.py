@@ -8,8 +8,6 @@
 {"do": "undo"}
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 `player/prediction.js` draws it, and `player/types.d.ts` describes a question as `Question`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from string import ascii_uppercase
 from typing import Any

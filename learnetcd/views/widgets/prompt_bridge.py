@@ -4,8 +4,6 @@ A line is either for etcdctl's shell (`learnetcd.stepping.prompt`), or a scene c
 1|23`. `player/types.d.ts` describes the report as `PromptState`, and `player/prompt.js` draws it.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from learnetcd.stepping.prompt import PromptLine

@@ -1,7 +1,5 @@
 """The notebook widget in which a reader edits the tiny edition's Raft, and runs it again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -10,8 +10,6 @@ Only the forms that our modules use are supported: `import { a, b } from "./x.js
 `import a from "./x.js"`, `export default`, and `export` before a declaration.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from functools import cache

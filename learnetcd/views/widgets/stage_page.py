@@ -6,8 +6,6 @@ The page holds the script, the style sheet and the beats, and loads nothing. It 
 its frame, starts to play by itself, and follows a clicker.
 """
 
-from __future__ import annotations
-
 import html
 import json
 from typing import Any

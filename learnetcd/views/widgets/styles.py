@@ -4,8 +4,6 @@ Notebooks and the book have their own theme switch, which the style sheet follow
 attribute `data-theme`. Without one, it follows the browser's light or dark setting.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from learnetcd.view_model.model.palette import PALETTE, Color

@@ -6,8 +6,6 @@
 It consists of plain values, so a web page can hand it to Python as JSON.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Join the steps of a tiny run into one beat, which plays them round by round."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """An edit of one file of the tiny edition: its line in a lecture, its result and its listing."""
 
-from __future__ import annotations
-
 import ast
 import re
 from dataclasses import dataclass, replace

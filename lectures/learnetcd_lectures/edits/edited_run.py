@@ -9,8 +9,6 @@ A `show:` line and the options of a prediction name a step of that run by a *con
     the end                         the scenario's failure, such as a wrong response
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -6,8 +6,6 @@ A lecture names a figure by words from its caption, because positions change whe
 gains a cell. Most of the words are enough, so that a caption can be reworded too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

@@ -3,8 +3,6 @@
 figure: 3 A member's roles      becomes      figure: mine-figures/a-members-roles.svg
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

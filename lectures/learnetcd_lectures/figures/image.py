@@ -4,8 +4,6 @@ An SVG file may contain scripts. Pages and slides therefore never copy its marku
 as an image, in which a browser neither runs a script nor loads another file.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from dataclasses import dataclass, field
 from functools import cached_property

@@ -6,8 +6,6 @@ code: retry.py                                  a file
 code: learnetcd.tiny.raft:Raft.count_vote       learnetcd's own code
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

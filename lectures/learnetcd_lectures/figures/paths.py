@@ -3,8 +3,6 @@ r"""Find a file by a name that was pasted from a shell, a file manager or a brow
 "my disk.png"      my\ disk.png      ~/disk.png      img\disk.png      file:///img/my%20disk.png
 """
 
-from __future__ import annotations
-
 import os
 import re
 import unicodedata

@@ -4,8 +4,6 @@ There, a browser stretches a drawing that has no `viewBox`, and applies its own 
 the slide is light. The bytes are edited in place, so that everything else stays as it was written.
 """
 
-from __future__ import annotations
-
 import re
 from xml.etree import ElementTree
 

@@ -4,8 +4,6 @@ notes_at(parts, 4)          what to say now, and what to say later
 hands_example(3)            "4 19 2"
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd_lectures.parts import AnswerPart, Card, Part, QuestionPart

@@ -8,8 +8,6 @@ The TUI's keys work only while the terminal shows the picture alone, so that a s
 changes a cluster that the lecturer isn't looking at.
 """
 
-from __future__ import annotations
-
 from typing import Literal
 
 from learnetcd_lectures.page_commands import Action

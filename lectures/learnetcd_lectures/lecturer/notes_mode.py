@@ -4,8 +4,6 @@ The notes contain the answers, so the terminal switches to them only while a pro
 connected. Without one, the class may be looking at the terminal.
 """
 
-from __future__ import annotations
-
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow, State
 

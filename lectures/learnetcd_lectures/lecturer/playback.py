@@ -5,8 +5,6 @@ reports the step that it has finished playing, and the first report advances the
 The end of a race of the timers is reported in the same way.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 SLOWEST = 0.25

@@ -4,8 +4,6 @@ window.open()
 window.state        "opening", then "connected"; later perhaps "closed"
 """
 
-from __future__ import annotations
-
 import html
 import os
 import subprocess

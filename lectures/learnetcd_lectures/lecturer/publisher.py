@@ -3,8 +3,6 @@
 The record lets a restarted lecture resume, and lets the notes in a second terminal follow.
 """
 
-from __future__ import annotations
-
 from time import monotonic
 from typing import NamedTuple
 

@@ -11,8 +11,6 @@ question that has changed by more than a typo gets a new vote, and a class that 
 it and its answer goes back for that.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import time

@@ -3,8 +3,6 @@
 They show the answers, so they go only to the lecturer's pages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

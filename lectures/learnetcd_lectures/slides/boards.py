@@ -3,8 +3,6 @@
 A slide is much wider than it is tall, so the boards get the low rows of a printed figure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.view_model.model import Beat

@@ -5,8 +5,6 @@ the slides again replaces only the files for which that still matches, and so ne
 lecturer's, a slide that they have edited, or a slide of another lecture.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from hashlib import sha256
 from html import escape

@@ -3,8 +3,6 @@
 These are the labels "log" and "majority", a read's index, and a bar for each election timer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

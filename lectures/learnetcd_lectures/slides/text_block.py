@@ -5,8 +5,6 @@
 SVG does not wrap text, so each line is an element of its own.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from html import escape

@@ -4,8 +4,6 @@ All other input goes to the TUI, so the lecturer can leave the script at any mom
 then follows, and with it the projector and the phones.
 """
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 from typing import NamedTuple
 

@@ -9,8 +9,6 @@
 They are made from the class's record, so a second terminal needs no network to follow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from string import ascii_uppercase
 

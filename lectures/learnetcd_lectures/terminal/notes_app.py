@@ -1,7 +1,5 @@
 """`learnetcd class --notes`: the notes in a second terminal, which follow the latest class."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 from typing import ClassVar

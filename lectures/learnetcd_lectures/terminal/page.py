@@ -1,7 +1,5 @@
 """A page of a lecture's words: a slide, a question below the picture, or the notes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from rich.text import Text

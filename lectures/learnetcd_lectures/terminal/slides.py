@@ -7,8 +7,6 @@
 Left out: meaning conveyed by color alone. The correct answer also has a symbol and a word.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from string import ascii_uppercase
 

@@ -1,7 +1,5 @@
 """What the lecture's terminal shows: the notes, a slide, or the picture without its spoilers."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from functools import partial

@@ -12,8 +12,6 @@ Everything that varies by student is derived from the seed and the student's nam
 nothing else has to be stored, and a student's folder reveals nothing about the seed.
 """
 
-from __future__ import annotations
-
 import hmac
 import secrets
 import tomllib
@@ -49,7 +47,7 @@ partial_credit = true
 # For a GitHub Actions workflow in each folder, say where pip can get your version of learnetcd.
 # install = "git+https://example.edu/learnetcd.git@COMMIT"
 
-# `learnetcd lesson` lists the exercises. The predictions that vary by student are
+# `learnetcd lesson list` has the exercises. The predictions that vary by student are
 # {topics}.
 [points]
 predict.elections = 5

@@ -10,8 +10,6 @@
 The folder contains neither the teacher's seed nor any answer. Grading does not trust its contents.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 import shutil

@@ -12,8 +12,6 @@ A flag asks the teacher to read the file, and changes no points.
 Left out: copies of a few functions, for which there are tools such as MOSS and JPlag.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -11,8 +11,6 @@ A generator writes two lists of scene commands: `start` leads to the state that 
 and `then` is the part whose outcome the student predicts.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Callable, Sequence

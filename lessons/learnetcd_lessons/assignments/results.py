@@ -7,8 +7,6 @@
 from a new check of the files.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from typing import TextIO

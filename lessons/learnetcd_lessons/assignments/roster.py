@@ -9,8 +9,6 @@ the student's submission. Every line is a heading, a student, an error, or repor
 A column's *kind* says what it holds, such as "email". `key` is the kind that names the students.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from dataclasses import dataclass, field

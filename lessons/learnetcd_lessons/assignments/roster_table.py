@@ -5,8 +5,6 @@ columns wins, where a *kind* is a key of `HEADINGS`, such as "email". If no head
 kinds are inferred from the cells. Titles, remarks and totals are set aside as skipped rows.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from dataclasses import dataclass, field, replace

@@ -6,8 +6,6 @@ If `submission_process` dies, the exercise that it was checking is not graded, a
 checks the rest.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import time

@@ -11,8 +11,6 @@ limits on time and memory.
 Left out: a filter for system calls. A bug in the kernel can defeat any sandbox of this kind.
 """
 
-from __future__ import annotations
-
 import os
 import pwd
 import shutil

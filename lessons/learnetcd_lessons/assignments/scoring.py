@@ -8,8 +8,6 @@ Checks run in `copy`, a temporary folder with the submitted files. A *flag* asks
 at something, and changes no points.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress

@@ -11,8 +11,6 @@ The submission's name is called its *label*. A student is a *certain* match if t
 more than the student's name, and a *possible* match if it has other words too.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Collection, Iterator, Mapping

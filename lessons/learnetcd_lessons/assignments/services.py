@@ -4,8 +4,6 @@ The autograder follows Gradescope's "Autograder Specifications". It contains thi
 learnetcd, so that it draws the same questions that were handed out.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import stat
@@ -81,7 +79,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - name: Install learnetcd
         env:
           SOURCE: {source}

@@ -4,8 +4,6 @@ Programs and runs are checked as they will be graded. An answer sheet only has t
 that checking it reveals nothing about its answers.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable, Sequence

@@ -11,8 +11,6 @@ Each file is sorted into a *slot*: the ID of its exercise, or `LAB_FILE` or `MEM
 files that several exercises share. A *stray* is a file that may hold work, but fits no slot.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Sequence
@@ -205,7 +203,7 @@ def repair_pasted(id_: str, text: str) -> str:
     is_pasted = bool(other_exercises or earlier_code)
     if not original_name(id_).endswith(".py") or not is_pasted:
         return text
-    return f"{FUTURE_IMPORT}\n{text.replace(FUTURE_IMPORT, '')}"
+    return text.replace(FUTURE_IMPORT, "")
 
 
 def checked_ids(text: str) -> set[str]:

@@ -11,8 +11,6 @@ cannot pass by printing a result, writing one to a file or exiting early. It doe
 checker's memory, and could search that for the token. `originality` flags the obvious ways.
 """
 
-from __future__ import annotations
-
 import ctypes
 import json
 import os

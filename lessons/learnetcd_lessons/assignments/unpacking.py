@@ -7,8 +7,6 @@ because they could point to the teacher's files. So are Python environments, whi
 limit but that on the size of an archive.
 """
 
-from __future__ import annotations
-
 import lzma
 import os
 import re

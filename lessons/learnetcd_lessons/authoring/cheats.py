@@ -4,8 +4,6 @@ Each cheat is tried along with an honest twin that lacks the cheating step. A ch
 it passes where its twin fails, so an exercise whose goal really is a crash is not reported.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

@@ -10,8 +10,6 @@
   code exercise is more than the first one with other names.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -15,8 +15,6 @@ The chapters that ship with learnetcd must also follow `house_rules`.
 Left out: whether the chapter is good. Read it aloud.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import tempfile

@@ -6,8 +6,6 @@
 They are stored as outputs, so running a cell removes them. A learner's own notebooks have none.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -6,8 +6,6 @@ The template is a valid chapter, so `learnetcd lesson lint 51` passes from the s
 sentences begin with TODO.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

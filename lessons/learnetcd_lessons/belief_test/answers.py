@@ -6,8 +6,6 @@ An answer is the option's position in the question's definition, or "" for *I do
 edition stored the option's text instead, which `first_edition` translates. Scores are not stored.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -5,8 +5,6 @@ condition under which it is correct, and, if it is wrong, the ID of a misconcept
 `checks.beliefs`. In commands and conditions, `c2` is the run's second client request.
 """
 
-from __future__ import annotations
-
 from learnetcd_lessons.belief_test.question import BeliefOption, BeliefRound, Question
 
 ACQUIRE = "v3 txn S1 if version(lock)=0 then put lock"

@@ -8,8 +8,6 @@ graded on demand, from the runs of their questions. A *mark* is one graded answe
 one of the two versions of the test.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

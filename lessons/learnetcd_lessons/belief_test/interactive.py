@@ -4,8 +4,6 @@ Each answer is saved immediately, so a learner can stop at any point. No correct
 until all questions have been answered.
 """
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 from typing import TextIO
 

@@ -7,8 +7,6 @@
 Answers are saved to the same file as with `learnetcd lesson test`. Buttons require the `lab` extra.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from string import ascii_uppercase
 

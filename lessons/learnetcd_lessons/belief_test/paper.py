@@ -8,8 +8,6 @@
 No correct answer is stored. Each one is found by playing the question's run.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from string import ascii_uppercase
 from textwrap import wrap

@@ -9,8 +9,6 @@ cannot be answered from memory.
 Saved answers refer to an option by its position, so never reorder or remove options.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd_lessons.checks.exercise import Option, Round, with_course_defaults

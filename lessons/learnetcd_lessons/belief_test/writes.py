@@ -5,8 +5,6 @@ condition under which it is correct, and, if it is wrong, the ID of a misconcept
 `checks.beliefs`. In commands and conditions, `c2` is the run's second client request.
 """
 
-from __future__ import annotations
-
 from learnetcd_lessons.belief_test.question import BeliefOption, BeliefRound, Question
 
 FIVE = "members S1 S2 S3 S4 S5"

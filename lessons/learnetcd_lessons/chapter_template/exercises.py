@@ -1,7 +1,5 @@
 """TODO: The exercises of chapter N: its subject."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.checks.exercise import Hints, MakeIt, Quiz, Right, Statement, Wrong
 from learnetcd_lessons.checks.goals import leaders
 from learnetcd_lessons.checks.run import Run

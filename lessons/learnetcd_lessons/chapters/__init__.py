@@ -1,1 +1,1 @@
-"""The chapters, a folder each. CONTRIBUTING.md says how to write one."""
+"""The chapters, a folder each. docs/writing-a-chapter.md says how to write one."""

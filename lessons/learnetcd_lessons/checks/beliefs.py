@@ -5,8 +5,6 @@ eighteen come from learners' questions and mistakes and from Raft exams. The res
 answers in our own quizzes.
 """
 
-from __future__ import annotations
-
 BELIEFS = {
     "M1": "A read from any member always returns the latest value.",
     "M2": "An entry is committed as soon as a majority stores it.",

@@ -4,8 +4,6 @@ A check calls the answer thousands of times, mostly in *muted* runs that only se
 Neither `print` nor a breakpoint has any effect in those, so a learner sees only the run that fails.
 """
 
-from __future__ import annotations
-
 import ast
 import os
 import pdb

@@ -9,8 +9,7 @@
 `connection` injects the faults.
 """
 
-from __future__ import annotations
-
+import builtins
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -67,7 +66,7 @@ class Client(Connection):
         response = self._read(key, quorum)
         return None if response is None else key_from_response(response)
 
-    def list(self, directory: str, quorum: bool = True) -> list[Found]:
+    def list(self, directory: str, quorum: bool = True) -> builtins.list[Found]:
         """List a directory's keys, sorted by name. Without `quorum`, the read may be stale."""
         response = self._read(directory, quorum)
         if response is None or response.event is None:

@@ -15,8 +15,6 @@ long time.
 Left out: firewalls, and DNS names, which are assumed to be correct.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import product

@@ -7,8 +7,6 @@ encounters them at the same point in every check, and the run can be opened in t
 Left out: concurrent requests from the program.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from learnetcd.errors import UserError

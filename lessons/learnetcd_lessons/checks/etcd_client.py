@@ -11,8 +11,6 @@ Every call blocks, so a program needs neither threads nor trio, and also runs in
 Left out: `wait=False`.
 """
 
-from __future__ import annotations
-
 from math import isfinite
 from numbers import Real
 from typing import TYPE_CHECKING, Any

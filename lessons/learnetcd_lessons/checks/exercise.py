@@ -26,8 +26,6 @@ Longer texts are stored as files in a folder named after the exercise:
 condition, and the correct option is the one that holds after the run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path

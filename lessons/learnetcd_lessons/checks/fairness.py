@@ -4,8 +4,6 @@ Some faults, such as wiping a disk, violate an invariant in any Raft implementat
 nothing about the disabled rule, so a solution only counts if the correct build survives it.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 

@@ -9,8 +9,6 @@ An exercise's goal is a function that takes a run and returns a description of w
 "". Build goals from these functions, and add a query here once a second exercise needs it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -12,8 +12,6 @@ A scenario (`ClientScenario`) attaches scene commands to moments of the program'
 The program therefore meets each fault at the same point in every check.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator
 

@@ -11,8 +11,6 @@ seeds, so the same file always gets the same result.
 Left out: real time, disks and sockets, which `own_server` covers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -9,8 +9,6 @@
 If etcd is not installed, two learnetcd members replace it, and `learnetcd ctl` replaces etcdctl.
 """
 
-from __future__ import annotations
-
 import ast
 import shutil
 import subprocess

@@ -6,8 +6,6 @@ and describes the first mistake or returns "". It sets up its calls for one of t
 which can also check the calls in a cluster's run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import product
 from random import Random

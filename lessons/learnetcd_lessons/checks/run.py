@@ -10,8 +10,6 @@ Goals are evaluated on trace events and invariants, never on the commands themse
 to a goal counts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass

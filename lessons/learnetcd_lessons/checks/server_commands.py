@@ -6,8 +6,6 @@ Commands must stay within the exercise. Only a few are allowed, and they may ref
 the exercise's folder and to loopback addresses. `shell_text` splits the text into commands.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Mapping, Sequence

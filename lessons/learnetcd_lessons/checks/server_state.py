@@ -7,8 +7,6 @@ leader does not respond at all. Its files tell the two apart, however busy the m
 `OldData` tells from those files whether a learner has destroyed the only copy of the data.
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

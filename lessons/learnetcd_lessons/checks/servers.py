@@ -19,8 +19,6 @@ after an error.
 Left out: a shell, apart from the syntax in `shell_text`. Other pipes are ordinary words.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shlex
@@ -36,6 +34,7 @@ from http.client import HTTPException
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import Any
+from urllib.error import HTTPError
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.server.local.member_requests import DIRECT_OPENER, fetch, post_v3, v2_request
@@ -455,9 +454,13 @@ def responds_at_url(server: Server) -> bool:
 
 def request_json(url: str, value: str | None) -> dict[str, object]:
     """GET a URL, or PUT a value to it, and return the parsed JSON."""
-    with DIRECT_OPENER.open(v2_request(url, value), timeout=5) as response:
-        parsed: dict[str, object] = json.load(response)
-        return parsed
+    try:
+        with DIRECT_OPENER.open(v2_request(url, value), timeout=5) as response:
+            parsed: dict[str, object] = json.load(response)
+    except HTTPError as error:
+        error.close()  # it holds the connection
+        raise
+    return parsed
 
 
 FOREIGN_SETTINGS = (

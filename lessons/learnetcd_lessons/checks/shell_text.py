@@ -9,8 +9,6 @@ in a real shell is dropped: `&`, redirections of the output, `sudo`, `sleep` and
 Left out: expansion of variables, and command substitution.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

@@ -8,8 +8,6 @@ A file with only scene commands is a scene. Any other is typed, line by line, at
 exercise's cluster, so it gives the same run as typing it there.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Verdict: the result of a check, with a sentence about the first thing that is missing."""
 
-from __future__ import annotations
-
 from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any

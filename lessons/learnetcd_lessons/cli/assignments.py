@@ -1,7 +1,5 @@
 """The commands for teachers: `learnetcd lesson assign` and `learnetcd lesson results`."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

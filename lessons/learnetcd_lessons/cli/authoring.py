@@ -1,7 +1,5 @@
 """The commands for authors: `learnetcd lesson new` and `learnetcd lesson lint`."""
 
-from __future__ import annotations
-
 import argparse
 
 from learnetcd.util.progress import with_progress

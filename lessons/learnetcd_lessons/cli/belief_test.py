@@ -3,8 +3,6 @@
 The test has two *forms*: `before` is taken before the course, and `after` at its end.
 """
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The `learnetcd lesson certificate` and `learnetcd lesson verify` commands."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The commands for working on exercises in the learner's folder."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

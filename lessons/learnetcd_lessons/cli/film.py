@@ -4,8 +4,6 @@ A *film* is a recorded run, and a *beat* is one of its steps, with a picture and
 and the TUI are imported only when needed, so that the other commands start quickly.
 """
 
-from __future__ import annotations
-
 import sys
 from argparse import Namespace
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`learnetcd lesson finish`: the course's ending."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

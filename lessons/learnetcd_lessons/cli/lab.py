@@ -1,7 +1,5 @@
 """The entry point of `learnetcd lab`, which responds before it loads the course."""
 
-from __future__ import annotations
-
 from argparse import Namespace
 
 from learnetcd.util.edits import use_original

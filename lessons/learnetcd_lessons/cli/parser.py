@@ -1,7 +1,5 @@
 """The commands of `learnetcd lesson`, their arguments and their help."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Callable, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`learnetcd lesson plant`: copy the learner's etcd, with one of the course's bugs in it."""
 
-from __future__ import annotations
-
 import argparse
 import shutil
 from pathlib import Path

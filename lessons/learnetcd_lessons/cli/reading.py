@@ -1,7 +1,5 @@
 """The commands for reading the course: the overview, a chapter, the paths and the appendices."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

@@ -1,7 +1,5 @@
 """`learnetcd lesson search`: print the best matches, each with the command that opens it."""
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Sequence
 from textwrap import fill

@@ -3,8 +3,6 @@
 The checks are imported only when needed, so that the other commands start quickly.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from pathlib import Path
 from textwrap import fill, indent

@@ -1,17 +1,13 @@
 """Rewrite what works in a student's cell, but not inside a module of their copy.
 
     @method_of(Wal)                             is dropped
-    self: Raft                                  self: "Raft", as the class does not exist yet
     from learnetcd.tiny.raft import Entry       from .raft import Entry: a copy has its own classes
     Event(), after `from trio import Event`     trio.Event(), as the module has another `Event`
 
 Every line keeps its number, except those just above `@method_of`.
 """
 
-from __future__ import annotations
-
 import ast
-import json
 from collections.abc import Iterator
 
 from learnetcd_lessons.content.source_file import SourceFile, shares_a_line, split_lines
@@ -31,7 +27,7 @@ Edits = Iterator[tuple[ast.expr | ast.stmt, str]]
 def adapt(answer: str, module: SourceFile) -> str:
     """Return an answer whose definitions work in one of our modules."""
     answer = _without_method_of(answer)
-    for find_edits in _qualify_clashing_imports, _redirect_tiny_imports, _quote_annotations:
+    for find_edits in _qualify_clashing_imports, _redirect_tiny_imports:
         answer = _apply(find_edits(ast.parse(answer), module), answer)
     return answer
 
@@ -103,14 +99,6 @@ def _can_be_left_out(statement: ast.stmt, parent: ast.AST) -> bool:
     if not isinstance(parent, Function) or isinstance(parent.body[-1], Import):
         return False
     return not shares_a_line(statement, parent.body)
-
-
-def _quote_annotations(tree: ast.Module, module: SourceFile) -> Edits:
-    late_names = module.late_names
-    for node in ast.walk(tree):
-        annotation = getattr(node, "annotation", None) or getattr(node, "returns", None)
-        if annotation and used_names(annotation) & late_names:
-            yield annotation, json.dumps(ast.unparse(annotation))
 
 
 def _apply(edits: Edits, text: str) -> str:

@@ -9,8 +9,6 @@ Left out: statements that change a helper after its definition, such as `TABLE[1
 They cannot be told from scratch code, so the check names them.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 from collections.abc import Iterator

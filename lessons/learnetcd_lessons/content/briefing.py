@@ -1,7 +1,5 @@
 """An exercise's task and hints as its prompt prints them. Each command can be pasted back."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.prompt import is_scene_command

@@ -5,8 +5,6 @@ proves it. A chapter that discusses the claim repeats one of the heading's {clai
 appendix then refers to that chapter.
 """
 
-from __future__ import annotations
-
 import re
 from importlib.resources import files
 

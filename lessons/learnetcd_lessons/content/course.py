@@ -10,8 +10,6 @@ Times are estimates. Presenting a chapter takes one minute per 200 words or run.
 twice as long, plus the time for each required quiz and exercise.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import ceil
 

@@ -8,8 +8,6 @@ becomes the name of the file, the class `Request`, the class `Store` up to the e
 That is for cells, which run. A listing is only read, so it can also show some lines of a method.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from textwrap import dedent

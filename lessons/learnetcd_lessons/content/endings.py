@@ -1,7 +1,5 @@
 """The steps that are no exercises: the learner's etcd does two real jobs, and is then finished."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from learnetcd.util.edits import RAN_KUBERNETES_FILE

@@ -28,8 +28,6 @@ test runs the terminal commands against both learnetcd and the real etcd, and co
 The notebook, the book and the pages of `learnetcd lesson` are all generated from these parts.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

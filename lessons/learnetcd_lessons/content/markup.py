@@ -1,7 +1,5 @@
 """The HTML that the notebooks and the site share."""
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Sequence

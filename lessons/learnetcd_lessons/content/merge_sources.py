@@ -8,8 +8,6 @@ a comment that names it. From then on, the module belongs to the learner.
 Left out: renaming. If two files define the same name differently, the learner must rename one.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 import textwrap
@@ -134,9 +132,7 @@ def import_lines(imports: Iterable[ast.Import | ast.ImportFrom]) -> Iterator[str
         else:
             module = "." * statement.level + (statement.module or "")
             modules.setdefault(module, set()).update(names)
-    if future := modules.pop("__future__", None):
-        yield f"from __future__ import {', '.join(sorted(future))}"
-        yield ""
+    modules.pop("__future__", None)  # it is valid only at the top, and Python 3.14 needs none
     yield from (f"import {name}" for name in sorted(plain_imports))
     for module, names in sorted(modules.items()):
         line = f"from {module} import {', '.join(sorted(names))}"

@@ -1,7 +1,5 @@
 """The section that closes a part of the course, and offers the parts that can follow it."""
 
-from __future__ import annotations
-
 from learnetcd.util.text import join_with_and
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.course import ROUTES, Route, routes_after

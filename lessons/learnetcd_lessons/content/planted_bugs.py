@@ -1,7 +1,5 @@
 """The bugs of chapters 17 and 20, which are planted in a copy of the learner's etcd."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.errors import UserError

@@ -4,8 +4,6 @@ The page is ordinary Markdown, which every screen shows as it is. The printed bo
 pieces in columns, and the tests compare them with the source.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The text of a module, edited by whole lines, so that all other lines stay as they are."""
 
-from __future__ import annotations
-
 import ast
 import io
 import re

@@ -10,8 +10,6 @@ The student may have edited the module. Only code that we put there is replaced,
 that they have added to it move above it.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass

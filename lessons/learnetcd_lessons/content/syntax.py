@@ -1,7 +1,5 @@
 """What a piece of Python defines and uses, and whether two pieces are the same code."""
 
-from __future__ import annotations
-
 import ast
 import io
 import symtable

@@ -7,8 +7,6 @@ that API has a store of its own.
 A notebook runs the other blocks on real members, and also every block for a cluster of three.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -4,8 +4,6 @@ Each section stays in the folder of its chapter, which owns its exercises, quizz
 Their labels, files and stored answers are therefore those of that chapter.
 """
 
-from __future__ import annotations
-
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapters
 

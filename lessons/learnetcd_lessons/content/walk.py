@@ -1,7 +1,5 @@
 """The guided walk through the tiny edition, whose steps are in its chapter's `walk.toml`."""
 
-from __future__ import annotations
-
 import tomllib
 from functools import cache
 from typing import TYPE_CHECKING, Any

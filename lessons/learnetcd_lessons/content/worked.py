@@ -8,8 +8,6 @@ Each stage has a text, `lab/STAGE.md`, whose code grows the lab's stub into the 
     ```{test} a vote arrives twice   the result of a test of the lab, on the file so far
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A v3 client of one member, for the test's one key. It never retries, and records each request."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
 from contextlib import suppress

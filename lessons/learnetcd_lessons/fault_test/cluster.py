@@ -10,8 +10,6 @@ The members use free ports and a temporary folder. They are killed when a run en
 Each reaches each peer through a TCP relay, because an isolated member must keep running.
 """
 
-from __future__ import annotations
-
 import json
 import linecache
 import re

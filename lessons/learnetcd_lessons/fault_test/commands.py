@@ -1,7 +1,5 @@
 """Type shell commands at three members of a program, with or without Kubernetes on top."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -4,8 +4,6 @@ The bit turns one digit into another, so the record still parses. That record is
 the file, where damage cannot be mistaken for a torn write.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -5,8 +5,6 @@ therefore gets its check mark only if the history also shows it being kept. The 
 by the promise's title, so that they also apply to a student's older copy of the notebook.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from http import HTTPStatus
 

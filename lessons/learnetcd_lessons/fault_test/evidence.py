@@ -1,7 +1,5 @@
 """Say in words how a run of the fault test broke a promise."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.fault_test.coverage import NO_LOSS
 from learnetcd_lessons.fault_test.history import Change, History, Operation
 from learnetcd_lessons.fault_test.report import Report

@@ -1,7 +1,5 @@
 """The record of a fault test: what the clients were told, and what happened to the members."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import Literal

@@ -1,7 +1,5 @@
 """The result of a fault test. A notebook displays it as a picture."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Literal

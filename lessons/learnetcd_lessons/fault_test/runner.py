@@ -1,7 +1,5 @@
 """Run a fault test: clients and a nemesis on one cluster, until the end or the first violation."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path

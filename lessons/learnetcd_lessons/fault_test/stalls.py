@@ -1,7 +1,5 @@
 """Explain a stall: which members are stuck, what they last responded, and what to try."""
 
-from __future__ import annotations
-
 import shlex
 from http import HTTPStatus
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The picture of a fault test. Each member has a lane: its role, and above it, its responses."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterator, Sequence
 from itertools import groupby, pairwise
 from textwrap import fill

@@ -17,8 +17,6 @@ Quiz options are shuffled into the same order for all learners, so an author can
 correct one first.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 import unicodedata

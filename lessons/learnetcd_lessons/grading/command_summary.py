@@ -5,8 +5,6 @@
 A command's condition is left out, because it often is the answer.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.simulator.language.reader_text import reader_text

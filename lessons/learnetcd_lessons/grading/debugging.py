@@ -4,8 +4,6 @@ The process that grades an answer has time limits and no keyboard. The same test
 once before that, in the learner's terminal or notebook. Their result is not used.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 from contextlib import suppress

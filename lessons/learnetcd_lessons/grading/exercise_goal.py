@@ -1,7 +1,5 @@
 """The goal of an exercise on the stage, which grades the run whenever it has changed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.stepping.session.session import Session

@@ -5,8 +5,6 @@
 The author supplies the reason (`why`). Which answer to a prediction is correct comes from its run.
 """
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 
 from learnetcd_lessons.checks.beliefs import BELIEFS

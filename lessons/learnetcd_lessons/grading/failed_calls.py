@@ -6,8 +6,6 @@
 The traceback can't supply it, because the function may have changed its arguments by then.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import wraps
 from inspect import isfunction

@@ -6,8 +6,6 @@ Each of those files ends with a checksum of its text. One that does not match it
 own, and is never replaced.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from textwrap import fill

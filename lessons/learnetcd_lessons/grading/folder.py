@@ -15,8 +15,6 @@ All files belong to the learner, so whatever replaces one calls `back_up` first.
 is only a cache: `learnetcd lesson check --all` rebuilds it from the other files.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

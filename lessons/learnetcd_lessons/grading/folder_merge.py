@@ -5,8 +5,6 @@ solved that exercise. The other version is kept as `NAME.before`. An exercise th
 replaces nothing, and an exercise that is done in either folder stays done.
 """
 
-from __future__ import annotations
-
 import os
 import zipfile
 import zlib

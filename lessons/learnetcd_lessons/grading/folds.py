@@ -1,7 +1,5 @@
 """The methods that Code folds in a chapter, because the student has yet to write them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from pathlib import Path

@@ -6,8 +6,6 @@ Answers (`sheet_grader`) and runs (`run_grader`) are graded in this process, bec
 is harmless. A learner's code runs in a separate process (`grader_process`), which can be stopped.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

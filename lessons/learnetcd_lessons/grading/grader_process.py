@@ -10,8 +10,6 @@ Left out: protection against malicious code, since it is the learner's code on t
 machine. `assignments.sandbox` runs other people's code.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -6,8 +6,6 @@ A check reads the exercise's file. An editor on the site or a notebook's cell sh
 it: the file may also have a heading, or code from other cells. For such lines, the file is named.
 """
 
-from __future__ import annotations
-
 import re
 from copy import deepcopy
 from dataclasses import replace

@@ -9,8 +9,6 @@ If a part fails its check, learnetcd's implementation is used instead. A `raft.p
 has edited is never overwritten; the parts are written to `raft.new.py` for the learner to merge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """One module of `my_etcd/`: put an answer into it, and tell whose code it has."""
 
-from __future__ import annotations
-
 import ast
 import os
 import sys

@@ -6,8 +6,6 @@
 A learner can edit the file, so it proves nothing: `results` checks all exercises again.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

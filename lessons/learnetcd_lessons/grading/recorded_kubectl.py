@@ -1,7 +1,5 @@
 """The recorded `kubectl` on the learner's store, for chapter 20 and for the course's ending."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from itertools import groupby

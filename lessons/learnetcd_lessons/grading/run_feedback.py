@@ -5,8 +5,6 @@ Most mistakes can still be repaired, even where our own solution no longer works
 says how short the way from the start is.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from learnetcd.errors import UserError

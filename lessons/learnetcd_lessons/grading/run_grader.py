@@ -3,8 +3,6 @@
 The run may come from a file, the TUI or a notebook. It must keep the exercise's setup and rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace

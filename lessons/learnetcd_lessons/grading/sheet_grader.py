@@ -4,8 +4,6 @@ A learner's sheet may be older than the course. The questions that it lacks are 
 that it can pass without are *omitted*. Others may have been reworded, with the same correct letter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

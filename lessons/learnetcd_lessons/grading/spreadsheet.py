@@ -4,8 +4,6 @@ A spreadsheet evaluates a cell that starts with `=`, `+`, `-` or `@` as a formul
 choose the names of their folders. A leading apostrophe marks such a cell as text.
 """
 
-from __future__ import annotations
-
 import csv
 import re
 from collections.abc import Iterable

@@ -8,8 +8,6 @@
 `timer` is the time until a member's election timeout.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.raft.entry import NO_MEMBER

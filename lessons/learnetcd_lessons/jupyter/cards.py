@@ -8,8 +8,6 @@ replacing any previous result. `learnetcd/views/widgets/player/quiz.js` draws th
 This module requires ipywidgets, from the `lab` extra.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from string import ascii_uppercase
 from typing import Any

@@ -1,7 +1,5 @@
 """The values that a lesson's cells return, and how a notebook displays each of them."""
 
-from __future__ import annotations
-
 import html
 from dataclasses import dataclass, field
 

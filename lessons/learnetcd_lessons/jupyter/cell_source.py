@@ -10,8 +10,6 @@ work only in a notebook: magics, shell commands and calls of `lesson`.
 Left out: later changes to an object that is not a literal. Only its assignment is copied.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import inspect

@@ -1,7 +1,5 @@
 """The course's contents and a chapter's checklist, as Markdown with the learner's ticks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from learnetcd.util.text import count, join_with_and

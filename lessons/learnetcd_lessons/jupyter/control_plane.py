@@ -1,7 +1,5 @@
 """A simulated etcd with an API server, for the cells of "etcd in one hour"."""
 
-from __future__ import annotations
-
 from learnetcd import Cluster, RequestError
 
 PEER_URLS = {

@@ -4,8 +4,6 @@ That package runs a program named `dot`. The extra `lab` installs an equivalent 
 name, so a link to it is put on the `PATH`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from contextlib import suppress

@@ -7,8 +7,6 @@ The result is updated on every edit. Readers can paste in any /etc/etcd/etcd.con
 This module requires ipywidgets, from the `lab` extra.
 """
 
-from __future__ import annotations
-
 import html
 from collections.abc import Iterable
 

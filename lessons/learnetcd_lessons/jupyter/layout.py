@@ -10,8 +10,6 @@ One that is already at the top stays there.
 Texts link to a notebook by its file name alone, which suits `notebooks/` and the site.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -6,8 +6,6 @@
 After each cell, the notebook's methods are therefore collected, and a check selects its own.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import textwrap

@@ -12,8 +12,6 @@ cells' text, shows whether the copy has more than output.
 Left out: merging. Notes, and code that was never checked, remain in the earlier notebook.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sqlite3

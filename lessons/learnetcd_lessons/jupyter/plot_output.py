@@ -1,7 +1,5 @@
 """A finished plot, which can be displayed without matplotlib."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.views.figures.canvas.figure import Figure

@@ -1,7 +1,5 @@
 """A plot that a slider redraws. Outside a running notebook, it shows the slider's first value."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

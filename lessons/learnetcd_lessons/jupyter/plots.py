@@ -7,8 +7,6 @@
 These functions draw on pyplot's current figure, so a cell can mix them with its own calls.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from io import StringIO
 from math import sqrt

@@ -5,8 +5,6 @@
 Notebooks and the book show the same data. The picture replaces the state lines of an answer sheet.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 Installing learnetcd adds neither `etcdctl` nor `etcdutl`, which would hide etcd's own everywhere.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import sys

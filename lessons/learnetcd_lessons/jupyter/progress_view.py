@@ -3,8 +3,6 @@
 It is plain Markdown instead of a widget, so a reopened notebook still shows it, with its links.
 """
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """A chapter's prose as a notebook shows it, and links to its sections."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from urllib.parse import quote

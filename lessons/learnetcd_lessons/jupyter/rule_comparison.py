@@ -8,8 +8,6 @@ The scene disables a rule, and the second row runs the same commands with the ru
 a panel for each moment at which a log gains or loses an entry, and one for the final state.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ Ten copies of a faulty client raise ten errors, and each nursery wraps them in a
 group. A beginner would have to find their own line among 80 others.
 """
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Awaitable, Callable
 from inspect import CORO_CREATED, getcoroutinestate, iscoroutine

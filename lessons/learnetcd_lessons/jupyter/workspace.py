@@ -10,8 +10,6 @@ reopened notebook copies the file too, because the notebook may have been saved 
 So does a check that reaches its time limit, because that code may be correct.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

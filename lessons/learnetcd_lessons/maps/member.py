@@ -4,8 +4,6 @@ They have the parts of the Inside picture, stacked to leave room for what is wit
 have the names and the colors of its boxes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

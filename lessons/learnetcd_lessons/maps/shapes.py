@@ -1,7 +1,5 @@
 """The boxes, notes and arrows that the maps are made of."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from math import dist
 from typing import NamedTuple

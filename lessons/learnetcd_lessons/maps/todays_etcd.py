@@ -6,8 +6,6 @@ those are outside its package, `mvcc`.
 Source: etcd's `server/etcdserver/` and `server/storage/`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from learnetcd.view_model.inside import HTTP, PARTS, RAFT, SNAPSHOT, STORE, WAL

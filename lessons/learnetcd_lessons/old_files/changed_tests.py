@@ -3,8 +3,6 @@
 A note changes no points, because a student could edit the version in a handout.
 """
 
-from __future__ import annotations
-
 from learnetcd import __version__
 from learnetcd.util.text import printable
 from learnetcd.util.versions import release_numbers, upgrade_advice

@@ -3,8 +3,6 @@
 Since 0.18.0, each stub names its engine. An answer that names none was written for engine 1.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

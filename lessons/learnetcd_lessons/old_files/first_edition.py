@@ -7,8 +7,6 @@ by their wording, and printed titles on certificates. `first_edition.json` recor
 that chapters can be reordered and reworded. Never edit that file.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

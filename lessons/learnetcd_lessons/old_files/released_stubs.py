@@ -3,8 +3,6 @@
 python -m learnetcd_lessons.authoring.record_stubs      adds today's files to the list
 """
 
-from __future__ import annotations
-
 from functools import cache
 from hashlib import sha256
 from pathlib import Path

@@ -3,8 +3,6 @@
 Their progress is kept, and the certificates that list them still open, but they cannot be checked.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.errors import UserError

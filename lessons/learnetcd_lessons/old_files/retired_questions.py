@@ -4,8 +4,6 @@ Stored sheets still answer them, and a stored lecture may show them. They keep t
 `first_edition` records.
 """
 
-from __future__ import annotations
-
 from learnetcd_lessons.checks.exercise import Quiz, Right, Wrong
 
 TWO_NUMBERS = Quiz(

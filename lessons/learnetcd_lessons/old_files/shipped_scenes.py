@@ -3,8 +3,6 @@
 python -m learnetcd_lessons.old_files.shipped_scenes      adds today's scenes to the list
 """
 
-from __future__ import annotations
-
 from functools import cache
 from hashlib import sha256
 from pathlib import Path

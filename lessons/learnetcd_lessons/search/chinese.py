@@ -5,8 +5,6 @@
 Chinese has no spaces between words, so the longest name wins, and the words around it are dropped.
 """
 
-from __future__ import annotations
-
 import re
 
 NAMES = {

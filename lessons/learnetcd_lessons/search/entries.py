@@ -4,8 +4,6 @@ A section is found by its prose and its transcripts, and by the titles and claim
 the titles of its exercises. Solutions and the answers to quizzes are left out.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

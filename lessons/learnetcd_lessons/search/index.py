@@ -11,8 +11,6 @@ something else does not find every section that contains `etcd` or `error`. But 
 Source: Robertson and Zaragoza, "The Probabilistic Relevance Framework: BM25 and Beyond", §3.4.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

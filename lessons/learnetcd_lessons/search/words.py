@@ -7,8 +7,6 @@ A stem need not be a word. It only has to be the same for all forms of a word. T
 receives these tables as data, so the patterns must also be valid in JavaScript.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 

@@ -3,8 +3,6 @@
 The cells run in order, and share a namespace. A plot, a graph or a cluster becomes a `Figure`.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import re

@@ -11,8 +11,6 @@ including network drives and containers that provide no change notifications.
 Left out: single keystrokes without Enter. Reading whole lines also works through a pipe.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

@@ -4,8 +4,6 @@ The TUI cannot import the lessons, because they are built on top of it. Instead,
 passes it the import paths of `lessons` and `search`.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

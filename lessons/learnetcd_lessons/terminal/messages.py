@@ -1,7 +1,5 @@
 """The messages that `learnetcd lesson` prints about exercises, results and chapters."""
 
-from __future__ import annotations
-
 import difflib
 from pathlib import Path
 from string import ascii_uppercase

@@ -7,8 +7,6 @@ folder `outputs/`. `make stored` writes it, and a test compares it with a new ru
 missing, or was written for other code, the cells run in this process instead.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import json

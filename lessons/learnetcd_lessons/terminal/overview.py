@@ -1,7 +1,5 @@
 """The lists that `learnetcd lesson` prints: of chapters, of exercises and of paths."""
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from math import ceil
 from pathlib import Path

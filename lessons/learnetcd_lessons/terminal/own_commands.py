@@ -1,7 +1,5 @@
 """The commands that run `my_etcd` in a terminal, whose own `python` may lack trio."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

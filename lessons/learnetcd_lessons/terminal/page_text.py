@@ -1,7 +1,5 @@
 """The parts of a chapter as the Markdown of a page in the TUI, which may be narrow."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 

@@ -8,8 +8,6 @@ question is answered incorrectly. A learner who already knows Raft can thus skip
 voting.
 """
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 from typing import TextIO
 

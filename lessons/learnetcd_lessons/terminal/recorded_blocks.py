@@ -5,8 +5,6 @@ so `make picture` records each such block in the chapter's `outputs/terminals.js
 the cells that run Kubernetes, for the readers who have not installed it.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from pathlib import Path

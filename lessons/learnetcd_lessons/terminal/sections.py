@@ -1,7 +1,5 @@
 """Open a chapter at one of its sections: `learnetcd lesson 4 --section 'odd size'`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from functools import partial

@@ -3,8 +3,6 @@
 A chapter's source has long lines, which an 80-column terminal would break in the middle of words.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 

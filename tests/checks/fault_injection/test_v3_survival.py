@@ -4,9 +4,9 @@ import base64
 import json
 import signal
 import threading
-import urllib.request
 from http.client import HTTPException
 
+from tests.support.openers import OPENER
 from tests.support.processes import OURS, Process
 from tests.support.waiting import TIMEOUT_S, wait_until
 
@@ -16,7 +16,7 @@ RESTARTS, WRITERS = 4, 4
 def call(server: Process, path: str, **form: object) -> dict:
     """Ask by the JSON gateway."""
     data = json.dumps(form).encode()
-    with urllib.request.urlopen(f"{server.url}/v3/{path}", data, timeout=TIMEOUT_S) as response:
+    with OPENER.open(f"{server.url}/v3/{path}", data, timeout=TIMEOUT_S) as response:
         return json.loads(response.read())
 
 

@@ -19,7 +19,8 @@ from tests.etcd.conformance.exchange import (
     ReadTimeoutError,
 )
 from tests.support.late_runs import ShortTimers
-from tests.support.processes import OPENER, Process, free_ports, url_of
+from tests.support.openers import OPENER
+from tests.support.processes import Process, free_ports, url_of
 from tests.support.waiting import TIMEOUT_S, elapsed, wait_until
 
 CONNECTED_FOR_S = 5

@@ -13,7 +13,8 @@ from tests.etcd.conformance.exchange import (
     ReadTimeoutError,
 )
 from tests.etcd.conformance.normalise import named_addresses
-from tests.support.processes import OPENER, Process, free_ports
+from tests.support.openers import OPENER
+from tests.support.processes import Process, free_ports
 from tests.support.waiting import TIMEOUT_S, WaitTimeoutError, elapsed, wait_until
 
 OPTIONS: dict[str, tuple[str, ...]] = {

@@ -11,12 +11,13 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any, Protocol
 from urllib.parse import urlencode
-from urllib.request import ProxyHandler, Request, build_opener
+from urllib.request import Request
 
 from tests.etcd.conformance.clusters import wait_until_a_change_is_applied
 from tests.etcd.conformance.normalise import Normaliser, named_addresses, replace_member_ids
 from tests.etcd.conformance.templates import Templates
 from tests.support.certificates import pki
+from tests.support.openers import OPENER
 from tests.support.paths import ROOT
 from tests.support.processes import PATIENT_V2, free_ports, is_asleep
 from tests.support.waiting import TIMEOUT_S, wait_until
@@ -39,8 +40,6 @@ WITH_CERTIFICATES = [name for name, case in CASES.items() if case["server"] == "
 WITH_ACCOUNTS = [name for name, case in CASES.items() if case["server"] == "auth"]
 """Each of them wants a server of its own: they switch accounts on."""
 THREE_MEMBERS = [name for name, case in CASES.items() if case["server"] == "three"]
-
-_OPENER = build_opener(ProxyHandler({}))
 
 
 Runner = Callable[[Sequence[str], bytes, Mapping[str, str], float], tuple[int, bytes, bytes]]
@@ -92,7 +91,7 @@ class Player:
         self._tmp = tmp
         self._spares = free_ports(6)
         self._started: dict[str, subprocess.Popen[bytes]] = {}
-        self._opener = getattr(cluster, "opener", _OPENER)
+        self._opener = getattr(cluster, "opener", OPENER)
         self._empty_the_store()
         addresses = named_addresses(cluster.clients, cluster.peers, self._spares)
         self._normaliser = Normaliser(

@@ -2,7 +2,6 @@
 
 import json
 import shutil
-from urllib.error import HTTPError
 from urllib.request import Request
 
 import pytest
@@ -10,7 +9,8 @@ import pytest
 from tests.etcd.etcdctl.running import run
 from tests.etcd.etcdctl.test_v3_locks import start_ctl
 from tests.support.certificates import SecureCluster, pki
-from tests.support.processes import OPENER, OURS
+from tests.support.openers import ANY_STATUS_OPENER
+from tests.support.processes import OURS
 from tests.support.waiting import wait_until
 
 ROOT, ALICE = "--user=root:secret", "--user=alice:wonderland"
@@ -46,12 +46,8 @@ def add_alice(url, *root):
 def post_json(url, path, body, **headers):
     """A status, and what was said, by the gateway."""
     request = Request(f"{url}/v3/{path}", json.dumps(body).encode(), headers)
-    try:
-        with OPENER.open(request) as response:
-            return response.status, json.loads(response.readline())
-    except HTTPError as error:
-        with error:
-            return error.code, json.loads(error.read())
+    with ANY_STATUS_OPENER.open(request) as response:
+        return response.status, json.loads(response.readline())
 
 
 def test_a_client_that_waits_for_a_lock_gets_a_new_token(url):

@@ -1,7 +1,6 @@
 """etcd's fixes that show only on a running server."""
 
 import json
-from urllib.error import HTTPError
 from urllib.request import Request
 
 import pytest
@@ -14,7 +13,8 @@ from learnetcd.etcd.wire.rpcpb.lock import LockRequest
 from tests.etcd.conformance.clusters import Cluster, wait_until_a_change_is_applied
 from tests.etcd.etcdctl.running import run
 from tests.etcd.history.clusters import txn
-from tests.support.processes import OPENER, OURS, Process
+from tests.support.openers import ANY_STATUS_OPENER, OPENER
+from tests.support.processes import OURS, Process
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.outside
@@ -25,13 +25,8 @@ PASSWORD, LEASE = "correct-horse", 7
 def post(url, path, request, token=""):
     """The first response to a call through the JSON gateway."""
     headers = {"Authorization": token} if token else {}
-    try:
-        response = OPENER.open(
-            Request(f"{url}/v3/{path}", to_json(request).encode(), headers), None, TIMEOUT_S
-        )
-    except HTTPError as error:
-        response = error
-    with response:
+    call = Request(f"{url}/v3/{path}", to_json(request).encode(), headers)
+    with ANY_STATUS_OPENER.open(call, timeout=TIMEOUT_S) as response:
         return json.loads(response.readline())
 
 

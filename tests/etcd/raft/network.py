@@ -11,8 +11,6 @@ applied. It carries work out at once, unless it has a `slow_disk` or a `slow_sto
 and `apply()` do it, one piece each, and `crash()` loses what was not done.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A fork of a core is the same core, and what happens to one does not happen to the other."""
 
-from __future__ import annotations
-
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 

@@ -10,7 +10,8 @@ from pathlib import Path
 from typing import Any
 
 from tests.etcd.conformance.clusters import STABLE_LEADER, Cluster
-from tests.support.processes import OPENER, Process
+from tests.support.openers import OPENER
+from tests.support.processes import Process
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 DASHBOARD_METRICS = """

@@ -13,8 +13,9 @@ from urllib.request import Request
 import pytest
 
 from learnetcd.etcd.server.local.local_member import Address, local_members
+from tests.support.openers import OPENER
 from tests.support.paths import ROOT
-from tests.support.processes import OPENER, environment, free_ports, free_url, url_of
+from tests.support.processes import environment, free_ports, free_url, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 pytestmark = pytest.mark.plain("replaces a setting, and the server's fsync")

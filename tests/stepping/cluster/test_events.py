@@ -156,16 +156,17 @@ def test_every_type_of_event_occurs_and_describes_itself():
         with pytest.raises(FrozenInstanceError):
             event.time_ms = 0
         for name, hint in get_type_hints(type(event)).items():
-            if hint is Member:
+            if hint is events.Member:
                 assert not isinstance(getattr(event, name), int), f"{event.name}.{name} is an ID"
 
 
 def test_the_type_hints_of_every_event_resolve():
     hints = {name: get_type_hints(getattr(events, name)) for name in events.__all__}
-    assert hints["MessageSent"]["message"] is Message
+    assert hints["MessageSent"]["message"].__value__ is Message
     assert "RequestVote" in get_args(hints["MessageSent"]["kind"])
-    assert hints["RequestCompleted"]["request"] == Request[Any]
-    assert hints["BecameLeader"]["voters"] == tuple[Member, ...]
+    assert hints["RequestCompleted"]["request"].__value__ == Request[Any]
+    assert hints["BecameLeader"]["voters"] == tuple[events.Member, ...]
+    assert events.Member.__value__ is Member
 
 
 def test_every_event_is_an_exported_dataclass():

@@ -22,13 +22,14 @@ from learnetcd.etcd.store_v3.account_rules import ANONYMOUS, Caller
 from learnetcd.etcd.wire.rpcpb.kv import PutRequest
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.decisions import KINDS, Cancel, Crash, Cut, Deliver, Submit, parse
+from learnetcd.stepping.simulator.decisions.decision import Phrase, Sentence
 
 members = st.integers(1, 7)
 words = st.text("abcxyz-.0123456789", min_size=1)
 texts = st.text(max_size=20)
 paths = texts.filter(lambda text: "/" not in text and text not in ("", ".", "..")).map("/{}".format)
-by_type = {"int": st.integers(0, 10**9), "bool": st.booleans(), "str": words}
-by_type["Sentence"] = by_type["Phrase"] = st.lists(words, min_size=1).map(" ".join)
+by_type = {int: st.integers(0, 10**9), bool: st.booleans(), str: words}
+by_type[Sentence] = by_type[Phrase] = st.lists(words, min_size=1).map(" ".join)
 
 key_requests = st.one_of(
     st.builds(KeyRequest, st.just(Method.PUT), paths, texts),

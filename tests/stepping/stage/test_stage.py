@@ -1,7 +1,5 @@
 """The stage divides any run into beats with short, true captions and consistent flights."""
 
-from __future__ import annotations
-
 import json
 import re
 from itertools import pairwise

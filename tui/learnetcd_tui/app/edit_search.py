@@ -4,8 +4,6 @@ The failing run opens by itself, unless the user has actions of their own in the
 through it. `Y` switches between the two.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from enum import Enum, auto
 from time import monotonic

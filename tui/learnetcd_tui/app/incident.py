@@ -4,8 +4,6 @@ The *film* replays what happened inside the cluster. Until the user asks for it,
 pane stay closed, because they would give the cause away.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

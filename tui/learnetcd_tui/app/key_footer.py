@@ -1,7 +1,5 @@
 """The footer, whose keys change with almost every step."""
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from typing import Any
 

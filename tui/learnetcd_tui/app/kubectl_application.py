@@ -1,7 +1,5 @@
 """The TUI for a recording of kubectl."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ A pane that is not open may still fill the spare room of a large window. Keys th
 closed.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from typing import TYPE_CHECKING, Any, NamedTuple
 

@@ -3,8 +3,6 @@
 put at S2: type key=value, or just Enter for x=1              Enter OK  Esc cancel
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from textual.binding import Binding

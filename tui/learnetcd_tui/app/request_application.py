@@ -1,7 +1,5 @@
 """The TUI for one request of kubectl, which the user has followed down to Raft."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Which keys the footer offers for a film or the tiny edition."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.view_model.pictures import DATA, TITLES

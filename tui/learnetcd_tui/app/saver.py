@@ -1,7 +1,5 @@
 """Leaving without losing a run: quitting offers to save it, and a signal saves it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import TYPE_CHECKING, Any

@@ -1,7 +1,5 @@
 """Saves a session of the full edition as a recording."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.stepping.session.session import Session

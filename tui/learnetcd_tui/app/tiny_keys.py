@@ -10,8 +10,6 @@ within `app.player.move`, so that `z` undoes it. `tests/tui/test_tiny_keys.py` s
 taken. Left out: the keys of every run, such as `→` and `K`, which `RunController` handles.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections.abc import Callable, Sequence
@@ -96,7 +94,8 @@ def choose_scenario(app: RunApplication, copy: Sequence[str]) -> None:
         for name, summary in summaries.items()
     ]
     app.player.pause()
-    app.push_screen(ListDialog("Scenarios", rows), partial(_open_scenario, app, copy))
+    # Textual would evaluate the annotations of a `partial`'s function.
+    app.push_screen(ListDialog("Scenarios", rows), lambda name: _open_scenario(app, copy, name))
 
 
 def _open_scenario(app: RunApplication, copy: Sequence[str], name: str | None) -> None:

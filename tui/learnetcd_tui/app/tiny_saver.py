@@ -1,7 +1,5 @@
 """Saves a run of the tiny edition as its commands."""
 
-from __future__ import annotations
-
 from collections import Counter
 from functools import partial
 from pathlib import Path

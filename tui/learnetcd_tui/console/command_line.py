@@ -1,7 +1,5 @@
 """The line being typed at the prompt, with its history and completions."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 

@@ -5,8 +5,6 @@ etcdutl snapshot restore backup.db \    a longer one gets rows of its own, conti
 --data-dir S1.new
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd_tui.canvas import split_to_width, wrap

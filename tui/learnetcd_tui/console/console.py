@@ -6,8 +6,6 @@ blue
 $ comp▏action
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING
 

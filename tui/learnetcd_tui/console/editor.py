@@ -4,8 +4,6 @@ The editor never writes the file. It returns a shell command that makes the chan
 then runs like any other. For those who expect vi, Esc accepts `:wq`, `:q!` and `/text`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from rich.text import Text

@@ -7,8 +7,6 @@
 Once the incident is solved, a *debrief* lists what helped and what did harm.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import replace
 from math import log10

@@ -1,7 +1,5 @@
 """The commands and their output, as text that can be selected and copied."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from rich.text import Text

@@ -1,7 +1,5 @@
 """Draws two branches side by side: what happens first, what the clients were told, and the logs."""
 
-from __future__ import annotations
-
 from learnetcd.util.text import count
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.model import Client

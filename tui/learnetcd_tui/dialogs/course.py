@@ -6,8 +6,6 @@
 The lessons supply the search, and build their index when the first word is typed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS, load_scene

@@ -1,7 +1,5 @@
 """The frame that all dialogs share: a title above, the keys below, and Esc to close it."""
 
-from __future__ import annotations
-
 from textual import events
 from textual.binding import Binding
 from textual.containers import Vertical

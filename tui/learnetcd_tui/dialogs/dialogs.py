@@ -1,7 +1,5 @@
 """Opens each dialog, and acts on its result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial

@@ -7,8 +7,6 @@ other terms
   snapshot       A copy of the whole store at one log index. ...
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """A list of rows, such as the profiles, the rules or the branches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import zip_longest
 

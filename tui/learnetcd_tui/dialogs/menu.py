@@ -8,8 +8,6 @@
 ╰─ ↑↓ move   Enter do it   Tab edit   Esc close ────────────╯
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING
 

@@ -12,8 +12,6 @@ Textual's command palette would not do: it searches in the background, so that a
 typed ahead would select a result for only part of the text.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

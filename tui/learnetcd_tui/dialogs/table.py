@@ -1,7 +1,5 @@
 """The editor for a table of logs, such as Figure 7 of the Raft paper."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from rich.text import Text

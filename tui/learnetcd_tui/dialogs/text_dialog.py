@@ -1,7 +1,5 @@
 """A text that scrolls, such as the help or the comparison of two branches."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

@@ -10,8 +10,6 @@
 `view_model.model.board` defines the parts, such as tiles (`[ a ]`) and cards (Bob's box).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import replace
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The arrows of a board in a terminal: their paths through the cells, and their labels."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import pairwise
 

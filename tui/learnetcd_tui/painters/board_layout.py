@@ -4,8 +4,6 @@ Each row starts with its *head*, a label or a card. A *gutter* separates the hea
 of tiles. An arrow that starts or ends at a head runs on a line of its own, its *lane*.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from functools import lru_cache

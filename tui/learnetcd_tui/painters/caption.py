@@ -1,7 +1,5 @@
 """The caption: the beat's sentence, and below it the one thing that matters most right now."""
 
-from __future__ import annotations
-
 from string import ascii_uppercase
 
 from learnetcd.view_model.focus.indexes import describe_indexes

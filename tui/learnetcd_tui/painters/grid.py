@@ -1,7 +1,5 @@
 """A grid of character cells on which text can be placed anywhere, later text on top."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Mapping
 from copy import copy
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The keys that the footer offers in each situation, the most important first."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.view_model.model import Frame

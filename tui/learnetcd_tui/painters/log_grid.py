@@ -7,8 +7,6 @@ Entries with commands are the same tiles as beside the cluster (see `tiles`). A 
 terms looks as it does in the Raft paper.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass
 from functools import partial

@@ -9,8 +9,6 @@ Where room is short, a range of entries is folded into `… ✓` (see
 `learnetcd.view_model.facts.log_columns`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

@@ -9,8 +9,6 @@ The plan has every position and every word. This module only chooses characters 
 paints from back to front: frames, wires, words, steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 
 from learnetcd.view_model.inside import RAFT, WAL

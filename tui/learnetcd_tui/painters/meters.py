@@ -6,8 +6,6 @@ In a panel of its own, the same boxes are several rows high. Where a box has no 
 why it is empty, the reasons are listed after the boxes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import groupby, product
 

@@ -1,7 +1,5 @@
 """A panel: sections side by side in one border, which has their titles."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -8,8 +8,6 @@ A *meter* is any count toward a majority, and the *tally* is the one that a capt
 panel that the step is not about is *quiet*: it has a dim title and no bright color.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.view_model.facts.quorum import standing_meters

@@ -1,7 +1,5 @@
 """What the screen shows at one instant."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from functools import cached_property
 from typing import NamedTuple

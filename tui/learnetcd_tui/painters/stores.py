@@ -6,8 +6,6 @@ S2      x=2               │ x=1 no y (behind)
 S3      x=2 ✓             │ memory erased
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from learnetcd.view_model.model import Frame

@@ -7,8 +7,6 @@
 Where there is a row for it, a tile has a *foot*, which repeats the color of its command.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Literal
 

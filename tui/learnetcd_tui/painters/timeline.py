@@ -5,8 +5,6 @@
 It leaves out no label between two that it shows, so a restart always follows its crash.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 
 from learnetcd.view_model.layout.idle_beats import unfolded_beats

@@ -3,8 +3,6 @@
 A beat plays hop by hop. During a hop, timers drain and arrows grow; then the cluster changes.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import replace
 

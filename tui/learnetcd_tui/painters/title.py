@@ -5,8 +5,6 @@
 The first row starts with what must show, and takes each optional part that still fits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """The player for a real member's files. Each log entry or stored version is shown as one beat."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Literal
 

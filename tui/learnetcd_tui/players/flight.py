@@ -8,8 +8,6 @@
 The run is already at the end of the beat, so every text about it has to wait.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.view_model.layout.idle_beats import IDLE_KINDS

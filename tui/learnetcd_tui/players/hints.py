@@ -1,7 +1,5 @@
 """Hints: the line below the caption that says what the user can do next."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from learnetcd.stepping.code_view.rerun import Rerun

@@ -10,8 +10,6 @@ The beats follow each other, and a race of the timers advances, only in `PLAYING
 state, a race stays frozen on the screen.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from enum import Enum, auto

@@ -5,8 +5,6 @@ cuts it short. During *play*, the beats follow each other without a key. An acti
 that, but a move does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

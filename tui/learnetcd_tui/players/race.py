@@ -4,8 +4,6 @@ Its beat has been computed, but the run is *held* before the timeout. The pane, 
 footer therefore cannot know the winner. The run is *released* when the race ends.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.view_model.facts.race import Race

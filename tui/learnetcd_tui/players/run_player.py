@@ -1,7 +1,5 @@
 """The player of a run without a session, whose controller records each move."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 

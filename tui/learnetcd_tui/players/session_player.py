@@ -3,8 +3,6 @@
 A command may span many beats, and a *replay* then shows a few of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
 from dataclasses import replace

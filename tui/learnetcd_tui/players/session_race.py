@@ -1,7 +1,5 @@
 """A race of the election timers in a session."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -3,8 +3,6 @@
 Both editions have it. Its next step follows from the frame, so keys can be pressed in any order.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NamedTuple
 

@@ -3,8 +3,6 @@
 It is only for reading along, so it never has the focus.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 
 from rich.text import Text

@@ -8,8 +8,6 @@
 28 00 32 00 38 00 48 00       dir ...   0, no or empty: dir, prev_value, prev_index, expiration
 """
 
-from __future__ import annotations
-
 from itertools import zip_longest
 
 from learnetcd.views.pages.page import Bytes

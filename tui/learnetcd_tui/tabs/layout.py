@@ -1,7 +1,5 @@
 """Wraps a page for a width. Consecutive lines with the same target can be selected together."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from typing import assert_never

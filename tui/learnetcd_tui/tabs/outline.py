@@ -1,7 +1,5 @@
 """Draws the outline of tasks above the code. Brackets mark the selection, even without colors."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.target import Target
 from learnetcd.views.pages.page import Outline, OutlineRow
 from learnetcd_tui.canvas import Line, fit, width_of

@@ -1,7 +1,5 @@
 """The widget for a page whose rows can be selected."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import groupby
 

@@ -9,8 +9,6 @@ write was lost if its revision shows something else. Finally, no request may get
 already out of date when it was sent.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import zip_longest
 

@@ -6,8 +6,6 @@ Clients never retry, and no two requests write the same value. Each request goes
 member's JSON gateway.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 import trio

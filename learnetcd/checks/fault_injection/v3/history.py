@@ -1,7 +1,5 @@
 """The v3 history: what clients and watchers of the v3 API saw in a run."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 

@@ -9,8 +9,6 @@ This is how a service registers its address, and how a lock records its owner. A
 never disappear while its lease is being kept alive, even across leader changes.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import trio

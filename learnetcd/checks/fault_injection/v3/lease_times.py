@@ -16,8 +16,6 @@ includes real etcds, a lease therefore counts as ending early only if the leader
 during its lifetime.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -11,8 +11,6 @@ A client counts as a holder only while it is sure of its lease. All clients run 
 their times can be compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

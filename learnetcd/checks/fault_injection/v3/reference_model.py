@@ -8,8 +8,6 @@ of `learnetcd.etcd.store_v3`, so a bug there can't mask itself.
 Left out: features that the fault test's clients don't use, such as limits and sorting.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TypeAlias
 

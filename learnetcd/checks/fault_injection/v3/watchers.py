@@ -7,8 +7,6 @@ They use learnetcd's own client, which fails over to another member. Occasionall
 watch and start a new one from where it left off.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

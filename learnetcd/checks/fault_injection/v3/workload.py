@@ -1,7 +1,5 @@
 """A run's v3 workload: its clients and watchers, and the final wait for quiescence."""
 
-from __future__ import annotations
-
 import trio
 
 from learnetcd.checks.fault_injection.members import (

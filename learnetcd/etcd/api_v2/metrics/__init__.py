@@ -15,8 +15,6 @@ Differs: `/metrics` counts the operations of the v2 store since the data directo
 `/v2/stats/store` does. etcd counts them since the start of the process.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.api_v2.call import Call
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.api_v2.metrics import network, server, v2, v3

@@ -10,17 +10,15 @@ number of observations at or below each bound (`le`), their total count, and the
 Source: the text format of Prometheus, version 0.0.4.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from learnetcd.etcd.api_v2.call import Call
 from learnetcd.etcd.api_v2.meters import Histogram
 from learnetcd.util.fast_dataclass import fast_dataclass
 
-Reading: TypeAlias = "float | Histogram"
-Labelled: TypeAlias = "dict[str, Reading]"
+type Reading = float | Histogram
+type Labelled = dict[str, Reading]
 """Readings by their labels: `method="GET"`."""
 
 CONTENT_TYPE = ("Content-Type", "text/plain; version=0.0.4; charset=utf-8")

@@ -4,8 +4,6 @@ Differs: the client traffic in `/metrics` counts a gateway call by its JSON. etc
 protobuf messages that its gateway translates it into.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from learnetcd.etcd.api_v2.call import Call

@@ -1,7 +1,5 @@
 """Metrics of the member as a whole: Raft, its log on disk, and the process."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.api_v2.call import Call
 from learnetcd.etcd.api_v2.metrics.exposition import Labelled, Metric
 from learnetcd.etcd.member import cluster

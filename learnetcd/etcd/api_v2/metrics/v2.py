@@ -1,7 +1,5 @@
 """Metrics of the v2 store and its HTTP API."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.etcd.api_v2.call import Call

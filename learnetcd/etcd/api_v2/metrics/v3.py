@@ -1,7 +1,5 @@
 """Metrics of the v3 store: its keys, watchers, leases and database."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.api_v2.call import Call

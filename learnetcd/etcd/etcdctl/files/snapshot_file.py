@@ -11,8 +11,6 @@ Differs: `snapshot status` verifies the checksum. etcdutl does so only on restor
 status for a backup that it cannot restore.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Iterator
 from contextlib import closing, contextmanager

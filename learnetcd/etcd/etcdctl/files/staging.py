@@ -8,8 +8,6 @@ while it finds `incomplete` but no WAL. The files are staged inside DATA rather 
 because DATA is often a mount point.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -7,8 +7,6 @@ the same commands in simulated time.
 Modules, in reading order: `interface` `real`.
 """
 
-from __future__ import annotations
-
 from contextvars import ContextVar
 from typing import TYPE_CHECKING
 

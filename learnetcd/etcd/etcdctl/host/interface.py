@@ -1,7 +1,5 @@
 """What a command needs from the machine that it runs on, whether real or simulated."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from typing import TYPE_CHECKING, Protocol

@@ -1,7 +1,5 @@
 """The real machine, as the host of a command."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

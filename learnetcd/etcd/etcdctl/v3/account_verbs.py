@@ -1,7 +1,5 @@
 """The rows of the v3 verb table for `auth`, `user` and `role`."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl.flags import Flag, switch, text
 from learnetcd.etcd.etcdctl.verbs import NO_ARGUMENTS, Verb
 

@@ -12,8 +12,6 @@ client asks for `/version` instead. With a single endpoint there is no choice, a
 Source: etcd 3.6 client/v3/retry.go; gRPC's round_robin balancer and its keepalive pings.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress

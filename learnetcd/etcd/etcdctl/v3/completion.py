@@ -8,8 +8,6 @@ The v3 API has no directories. To keep the list short when there are many keys, 
 identical up to the next slash are offered as a single candidate.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 

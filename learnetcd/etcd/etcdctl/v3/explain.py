@@ -12,8 +12,6 @@ The first lines are a learnetcd member's trace (`learnetcd.etcd.etcdctl.explain`
 printed for a real etcd, because the request type determines how the request was processed.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from http import HTTPStatus

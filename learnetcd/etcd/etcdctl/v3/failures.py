@@ -8,8 +8,6 @@
 Source: etcd 3.4 etcdctl/ctlv3/command/error.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl.failures import CommandEnded, RequestError
 
 REJECTED = 1

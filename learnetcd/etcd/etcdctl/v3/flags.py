@@ -7,8 +7,6 @@
 Source: spf13/pflag 1.0, flag.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.duration import parse_duration

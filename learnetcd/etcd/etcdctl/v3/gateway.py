@@ -12,8 +12,6 @@ delete or transaction is retried only if no member can have received it.
 Source: etcd 3.4 clientv3/retry.go; grpc-gateway runtime/handler.go.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from dataclasses import replace

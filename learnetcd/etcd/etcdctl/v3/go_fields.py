@@ -8,8 +8,6 @@ r"""The `fields` format: a response as name-value lines that are easy for progra
 Source: etcd 3.4 etcdctl/ctlv3/command/printer_fields.go; Go's strconv, quote.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from enum import IntEnum
 

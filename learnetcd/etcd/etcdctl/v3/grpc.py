@@ -7,8 +7,6 @@ The `h2` library implements HTTP/2. Each connection makes a single unary call.
 Source: gRPC over HTTP2.
 """
 
-from __future__ import annotations
-
 import time
 from contextlib import closing
 from dataclasses import replace

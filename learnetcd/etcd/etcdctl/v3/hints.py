@@ -9,8 +9,6 @@ none: `put` overwrites a key that `mk` would keep, `del --prefix /dir` also dele
 `snapshot save` omits the keys that `backup` saves.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 

@@ -7,8 +7,6 @@ Secret default/db, resourceVersion 76, written by kubectl-create, not encrypted
   data.password: open-sesame
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.kubernetes import objects

@@ -5,8 +5,6 @@
 Source: spf13/cobra 1.1, command.go; etcd 3.4 etcdctl/ctlv3/ctl.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

@@ -6,8 +6,6 @@
 Source: spf13/cobra 1.1, command.go (Find, stripFlags).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from itertools import chain
 

@@ -3,8 +3,6 @@
 Source: Go's strconv, atoi.go.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.etcdctl.flags import go_quote

@@ -12,8 +12,6 @@ In JSON, keys and values are in base64, because they may be any bytes.
 Source: etcd 3.4 etcdctl/ctlv3/command/printer*.go; Go's encoding/json.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from base64 import b64encode
 from collections.abc import Iterable, Iterator, Mapping, Sequence

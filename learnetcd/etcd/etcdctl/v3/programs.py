@@ -13,8 +13,6 @@ Differs: `learnetcd etcdctl` still has `snapshot restore`, `snapshot status` and
 `defrag --data-dir`, which Kubernetes' guide uses. etcd 3.6 has them only in etcdutl.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.etcd.etcdctl.flags import Flag, integer, switch, text

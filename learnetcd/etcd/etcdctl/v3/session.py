@@ -12,8 +12,6 @@ gone.
 Source: etcd 3.4 clientv3/concurrency/session.go, clientv3/lease.go.
 """
 
-from __future__ import annotations
-
 import signal
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress

@@ -9,8 +9,6 @@ Every flag has an environment variable, such as ETCDCTL_COMMAND_TIMEOUT for `--c
 Source: etcd 3.4 etcdctl/ctlv3/ctl.go, command/global.go. Left out: finding endpoints by DNS.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace
 

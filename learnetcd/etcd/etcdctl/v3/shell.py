@@ -6,8 +6,6 @@ curl -X POST http://127.0.0.1:2379/v3/kv/put -d '{"key":"L21zZw==","value":"aGVs
 OK
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.etcd.etcdctl import shell as v2_shell

@@ -8,8 +8,6 @@ Differs: `ctl lock` stops its command before the lock can pass to another client
 command keep running alongside the new holder's.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -4,8 +4,6 @@ Source: etcd 3.4 etcdctl/ctlv3/ctl.go. It includes the verbs and flags
 that 3.6 has added, except `downgrade`.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl.flags import Flag, integer, switch, text
 from learnetcd.etcd.etcdctl.v3.account_verbs import ACCOUNTS, FROM_KEY, PREFIX
 from learnetcd.etcd.etcdctl.verbs import NEW_CLUSTER, NO_ARGUMENTS, Verb

@@ -14,8 +14,6 @@ deterministic.
 Source: etcd 3.4 mvcc/kvstore_compaction.go; mvcc/watchable_store.go, syncWatchersLoop.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.member.api_v3 import v3_watches

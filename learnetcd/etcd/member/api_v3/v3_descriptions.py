@@ -7,8 +7,6 @@
 These descriptions are used in trace sentences. They are never parsed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.kubernetes import objects, writes

@@ -10,8 +10,6 @@ either way, so a recording need not distinguish the two.
 Read next: `etcd.store_v3.mvcc`.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Command
 from learnetcd.etcd.store_v3.mvcc import Mvcc
 from learnetcd.etcd.store_v3.transaction import Branch

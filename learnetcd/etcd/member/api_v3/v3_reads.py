@@ -18,8 +18,6 @@ backend commit also holds, so even a serializable read can wait for the disk. We
 Source: etcd 3.4 etcdserver/v3_server.go (Range, Txn, LeaseRenew).
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.member import clients, leases

@@ -4,8 +4,6 @@ A condition reads facts, and never the member itself. The TUI can therefore expl
 the member has moved on, and ask what would have happened if one fact had been different.
 """
 
-from __future__ import annotations
-
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

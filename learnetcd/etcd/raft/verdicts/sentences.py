@@ -3,10 +3,7 @@
 Nothing here affects a decision, so a reader of Raft can skip this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
-from typing import TypeVar
 
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.raft.verdicts.facts import (
@@ -26,8 +23,7 @@ from learnetcd.etcd.raft.verdicts.facts import (
 from learnetcd.etcd.tracing import member_name
 from learnetcd.view_model import clause_sentences as shared
 
-Facts = TypeVar("Facts")
-Sentences = tuple[Callable[[Facts], str], Callable[[Facts], str]]
+type Sentences[Facts] = tuple[Callable[[Facts], str], Callable[[Facts], str]]
 
 
 # -- votes -------------------------------------------------------------------------------------

@@ -11,8 +11,6 @@ has a quorum.
 Source: etcd 3.4 etcdserver/server.go, publish, monitorVersions.
 """
 
-from __future__ import annotations
-
 import trio
 
 from learnetcd.etcd.member import cluster

@@ -22,8 +22,6 @@ A member that finds the cluster full either becomes a proxy or exits, depending 
 HTTP proxy.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Awaitable, Callable

@@ -6,8 +6,6 @@ Source: etcd 3.4 etcdserver/config.go, VerifyBootstrap; etcdserver/cluster_util.
 isMemberBootstrapped; etcdserver/api/membership/cluster.go, ValidateClusterAndAssignIDs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 
 from learnetcd.errors import UserError

@@ -18,8 +18,6 @@ Source: etcd 3.4 etcdserver/cluster_util.go, GetClusterFromRemotePeers. The rule
 `first_start`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

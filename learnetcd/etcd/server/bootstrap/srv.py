@@ -23,8 +23,6 @@ checks a peer's certificate against that peer's host name; without `--peer-trust
 checks it against the domain of `--discovery-srv`.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 from urllib.parse import urlsplit
 

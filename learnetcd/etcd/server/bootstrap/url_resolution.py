@@ -13,8 +13,6 @@ therefore waits for names to resolve before comparing them.
 Source: etcd 3.4 pkg/netutil/netutil.go, URLStringsEqual; etcdserver/config.go, for the 30 s.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Collection, Iterable
 from functools import lru_cache

@@ -8,8 +8,6 @@ all of it, a task sends the rest. The buffer has no limit of its own: a writer a
 by looking at `unsent_bytes` or by waiting for `drain`.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable
 from typing import TYPE_CHECKING

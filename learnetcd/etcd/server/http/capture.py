@@ -13,8 +13,6 @@ Left out: the boundaries between pipelined requests, whose bytes are all attribu
 and requests that are served without the member, such as the member list.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import Mapping

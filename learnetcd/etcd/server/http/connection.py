@@ -17,8 +17,6 @@ is served in time slices, so that it cannot delay heartbeats and other clients.
 Source: Go's net/http server.go (one goroutine reads ahead while another responds).
 """
 
-from __future__ import annotations
-
 import socket
 import time
 from enum import IntEnum, auto

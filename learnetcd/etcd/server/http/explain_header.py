@@ -21,8 +21,6 @@ Left out: what other members did as a result of the request, since each member k
 part; and watches, which may wait for days.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -11,8 +11,6 @@ As in etcd, a watch is ended if a hundred unsent events pile up.
 Source: etcd 3.4 etcdserver/api/v2http/client.go, handleKeyWatch; store/watcher.go.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.api_v2.http import HttpResponse, Submission

@@ -21,8 +21,6 @@ Source: epoll(7), kqueue(2): their own descriptor becomes readable when an event
 Read next: `etcd.server.v3.grpc_connection`.
 """
 
-from __future__ import annotations
-
 import selectors
 import socket
 from collections.abc import Callable

@@ -29,8 +29,6 @@ line before a request and a first line longer than 4096 bytes, which etcd reject
 Source: RFC 9112; Go's net/http (server.go, transfer.go) for the response to each error.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Mapping

@@ -10,8 +10,6 @@ HTTP/1.1, and `v3.http_stream.HttpStream` for HTTP/2.
 **Bugs.** An exception in a handler fails its request with status 500 (see `server.failures`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import TYPE_CHECKING

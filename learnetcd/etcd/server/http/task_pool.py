@@ -10,8 +10,6 @@ gRPC call. Waking an idle task is much cheaper.
 A cancelled scope cannot be reset, so the task of a cancelled call exits with that call.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from math import inf
 from typing import TypeAlias

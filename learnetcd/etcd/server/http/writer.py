@@ -14,8 +14,6 @@ own length, and an empty chunk ends the body.
 Source: RFC 9112 §6, §7.1; RFC 9110 §6.6.1 for the date.
 """
 
-from __future__ import annotations
-
 import time
 from functools import lru_cache
 

@@ -15,8 +15,6 @@ any members that are still running.
 Left out: automatic restarts. A student who kills a member should see the effect of its absence.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

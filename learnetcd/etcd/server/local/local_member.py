@@ -6,8 +6,6 @@ The command line holds all of the member's settings and its directory holds all 
 same command restarts the same member. A real etcd accepts the same flags.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

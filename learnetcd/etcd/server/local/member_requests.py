@@ -5,8 +5,6 @@ try_v2(url + "/v2/keys/x", value="1")           a write, or {} if the member is 
 fetch(url + "/metrics")                         curl URL
 """
 
-from __future__ import annotations
-
 import json
 import urllib.error
 import urllib.request

@@ -1,7 +1,5 @@
 """Follow member processes from trio tasks: their output, their exit, and who leads."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -13,8 +13,6 @@ behaves the same way when a cable is unplugged and reconnected. **Loss**: the co
 its in-flight data is lost. TCP never loses data in the middle of a connection.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

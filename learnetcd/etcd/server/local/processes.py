@@ -8,8 +8,6 @@ They share a process group with a watchdog, which kills the group when its stdin
 that group is not the terminal's, Ctrl+C reaches only this process, which decides how they stop.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -13,8 +13,6 @@ permanently.
 Source: flock(2).
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import stat

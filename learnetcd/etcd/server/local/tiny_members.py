@@ -1,7 +1,5 @@
 """Three members of the tiny edition, or of a copy, each in its own process."""
 
-from __future__ import annotations
-
 import re
 import sys
 from itertools import permutations

@@ -17,8 +17,6 @@ host, on which the tutorial runs its commands, also listens on 127.0.0.1. Becaus
 advertise that address, as in the tutorial, `cluster-health` checks the first host three times.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

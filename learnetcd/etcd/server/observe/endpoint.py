@@ -4,8 +4,6 @@ connection refused, a timeout       `NoResponseError`    the server is unreachab
 a failed TLS handshake, a 401       `RejectionError`     it responds, and the user can do something
 """
 
-from __future__ import annotations
-
 import json
 import ssl
 from collections.abc import AsyncGenerator, AsyncIterator

@@ -15,8 +15,6 @@ replaced by the reason.
 Source: etcd 3.4 to 3.7 etcdserver/api/v3rpc/maintenance.go (Status), etcdserver/api/etcdhttp.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Awaitable, Callable
 from typing import NoReturn

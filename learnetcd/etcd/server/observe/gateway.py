@@ -11,8 +11,6 @@ when a request needs one, and a failure never causes one after another:
 Source: etcd 3.4 to 3.7 etcdserver/v3_server.go (Authenticate), embed/serve.go (accessController).
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
 from contextlib import aclosing, asynccontextmanager, closing

@@ -7,8 +7,6 @@ keeps the first keys, until those that change take their place.
 Source: etcd 3.4 to 3.7 mvcc/index.go (Revisions).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

@@ -9,8 +9,6 @@ partitioned member may still believe in a leader that the others have replaced.
 Source: etcd 3.4 raft/node.go (run), which logs the same messages.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.raft.entry import NO_MEMBER
 from learnetcd.etcd.server import server_log

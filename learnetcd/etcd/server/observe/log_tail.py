@@ -8,8 +8,6 @@ last one ended and only the newest records are kept. This module only displays r
 verify them; a restart does that (`learnetcd.etcd.storage.scan`).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

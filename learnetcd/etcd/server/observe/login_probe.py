@@ -1,7 +1,5 @@
 """Trying credentials before an attachment uses them, for a user who has given two sets."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from contextlib import suppress

@@ -8,8 +8,6 @@ Source: proc(5), getrusage(2), getrlimit(2).
 Left out: memory and open files where there is no `/proc`, as on macOS; they are reported as 0.
 """
 
-from __future__ import annotations
-
 import os
 from mmap import PAGESIZE
 from pathlib import Path

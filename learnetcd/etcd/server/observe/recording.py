@@ -14,8 +14,6 @@ the server keeps running.
 Left out: durability across a power failure. Nothing depends on a recording.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -6,8 +6,6 @@
 All times are in milliseconds on the attachment's clock, since the servers' clocks are unrelated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple

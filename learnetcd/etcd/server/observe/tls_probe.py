@@ -1,7 +1,5 @@
 """Finding out whether a server uses TLS, and whom to trust, before any password is sent."""
 
-from __future__ import annotations
-
 import ssl
 from collections.abc import Sequence
 from dataclasses import replace

@@ -14,8 +14,6 @@ An attachment is read-only unless the user holds a gate. To a real etcd it is ju
 (`etcd_observer`). It keeps retrying an unreachable server for as long as it runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -7,8 +7,6 @@
 A server can therefore be traced at any time, and pays for tracing only while someone is listening.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.etcd.api_v2.trace_json import TracedEvent

@@ -24,8 +24,6 @@ and then dropped. A line such as `{"missed": 12}` marks the gap and gives its si
 opens its gates.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 from functools import partial

@@ -14,8 +14,6 @@ listen on 0.0.0.0.
 Source: etcd 3.4 embed/config.go (Validate), etcdserver/config.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from ipaddress import ip_address

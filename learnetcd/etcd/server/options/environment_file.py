@@ -20,8 +20,6 @@ appends text after a closing quote; here both are errors.
 Source: systemd.exec(5), EnvironmentFile=.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.errors import UserError

@@ -12,8 +12,6 @@ Differs: etcd rejects a list of URLs with an empty item, as in `URL,`; ours acce
 Source: etcd 3.4 pkg/flags, pkg/types/urls.go; Go's packages flag, strconv and time.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from urllib.parse import urlsplit

@@ -3,8 +3,6 @@
 It is generated from the flag table, so it always lists every flag with its actual default.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections import defaultdict
 

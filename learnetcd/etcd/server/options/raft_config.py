@@ -1,7 +1,5 @@
 """The Raft configuration of a real member: its profile, adjusted by the server's settings."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.raft.config import PROFILES, SERVER_SETTINGS, UNLIMITED, Config

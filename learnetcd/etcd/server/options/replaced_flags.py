@@ -13,8 +13,6 @@ own. Renamed flags are therefore listed in a table.
 Source: etcd 2.3 Documentation/configuration.md; kubernetes.io, Service, environment variables.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable
 

@@ -13,8 +13,6 @@ Source: etcd 3.4 etcdserver/api/v3compactor/periodic.go, revision.go; embed/etcd
 (parseCompactionRetention).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from typing import TypeAlias
 

@@ -17,8 +17,6 @@ empty variable counts as unset, without a warning.
 Source: etcd 3.4 etcdmain/config.go, pkg/flags/flag.go; Go's package flag.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 

@@ -9,8 +9,6 @@ Durations have their unit as a suffix. The table in `flags` says what each setti
 Source: etcd 3.4 embed/config.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -25,8 +25,6 @@ protection, such as keeping its key offline.
 Source: RFC 5280; etcd 3.4 pkg/transport/listener.go, SelfCert, for `--auto-tls`.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from argparse import Namespace

@@ -16,8 +16,6 @@ Source: N. Provos, D. Mazières: A Future-Adaptable Password Scheme (1999); etcd
 etcdserver/api/v2auth/auth.go, passwordStore.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.server import server_log
 from learnetcd.etcd.store_v3.passwords import bcrypt_input
 from learnetcd.util.fast_dataclass import fast_dataclass

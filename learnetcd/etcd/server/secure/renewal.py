@@ -11,8 +11,6 @@ trusted the old one therefore trusts the new one, and only one file changes.
 Source: kubeadm's `certs check-expiration` and `certs renew all`, which also replaces the keys.
 """
 
-from __future__ import annotations
-
 from argparse import Namespace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

@@ -10,8 +10,6 @@ any client is accepted, and a bad file or conflicting settings abort startup wit
 Source: etcd 3.4 embed/config.go, embed/etcd.go (configurePeerListeners, configureClientListeners).
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path

@@ -11,8 +11,6 @@ A failure is only a warning, because the clock may be wrong and because etcd als
 certificates.
 """
 
-from __future__ import annotations
-
 import ssl
 from contextlib import suppress
 

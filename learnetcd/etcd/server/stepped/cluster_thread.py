@@ -11,8 +11,6 @@ A member's failure does not affect the others, and `MemberSlot.failure` records 
 thread itself dies because of a bug, every later call raises an error instead of blocking forever.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Awaitable, Callable
 from concurrent.futures import ThreadPoolExecutor

@@ -18,8 +18,6 @@ cluster. The requests that it forwards wait at the members' gates like any other
 Left out: deciding when to release something, which is up to the session that holds the gates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import ExitStack
 from functools import partial

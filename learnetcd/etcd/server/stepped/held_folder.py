@@ -12,8 +12,6 @@ without flags reach the first member. If any of them is in use, the cluster uses
 ports.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress

@@ -12,8 +12,6 @@ member therefore needs no instrumentation, and runs as fast as when it is not ob
 Source: trio.lowlevel.Task (`child_nurseries`, `iter_await_frames`).
 """
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ A stepped cluster has no clock of its own that runs. The ticker lets it serve ba
 while the user is not looking, or is looking at its past.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable

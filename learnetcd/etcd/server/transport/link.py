@@ -20,8 +20,6 @@ Source: etcd 3.4 etcdserver/api/rafthttp/peer.go, stream.go, pipeline.go, snapsh
 Read next: `etcd.server.http.poller`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 from itertools import chain

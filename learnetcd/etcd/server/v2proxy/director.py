@@ -18,8 +18,6 @@ Differs: the v2 proxy avoids a failed endpoint for the full waiting period. etcd
 as soon as it refreshes the member list.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import random

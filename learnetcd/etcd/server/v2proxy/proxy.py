@@ -27,8 +27,6 @@ complete. The `--cors` headers come only from our proxy, whereas etcd's sends th
 Left out: metrics of the proxy itself; it forwards `/metrics`, too.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 from collections.abc import AsyncIterator, Sequence

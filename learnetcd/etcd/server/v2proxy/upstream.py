@@ -21,8 +21,6 @@ retries only reads.
 Source: Go's net/http, transport.go; etcd 3.4 pkg/transport/timeout_transport.go (the limits).
 """
 
-from __future__ import annotations
-
 import math
 import socket
 from typing import Protocol

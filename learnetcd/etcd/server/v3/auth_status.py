@@ -8,8 +8,6 @@ member of the same cluster could not apply that entry.
 Source: etcd 3.7 server/etcdserver/v3_server.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_clients import header
 from learnetcd.etcd.server.member_driver import MemberDriver
 from learnetcd.etcd.server.v3.call import Call

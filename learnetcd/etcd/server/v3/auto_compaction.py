@@ -6,8 +6,6 @@ however, so that a new leader can take over immediately.
 Source: etcd 3.4 etcdserver/api/v3compactor.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.server import server_log
 from learnetcd.etcd.server.member_driver import MemberDriver

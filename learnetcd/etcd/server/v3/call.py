@@ -14,11 +14,9 @@ handler is cancelled if the client disconnects or its deadline passes.
 Handlers work the same whether the client uses gRPC (`grpc_call`) or JSON (`gateway`).
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Self, TypeAlias
+from typing import Self
 
 import trio
 
@@ -87,7 +85,7 @@ class Call(ABC):
         return request
 
 
-Handler: TypeAlias = "Callable[[Call], Awaitable[Message | None]]"
+type Handler = Callable[[Call], Awaitable[Message | None]]
 """Handles the calls to one method."""
 
 

@@ -31,8 +31,6 @@ Differs: a member that lags rejects a revoked token, or an anonymous client, als
 for requests that change users, leases or members. etcd does so only for reads and writes of keys.
 """
 
-from __future__ import annotations
-
 import re
 
 import trio

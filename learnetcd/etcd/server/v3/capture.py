@@ -3,8 +3,6 @@
 Messages are not kept: each has only one encoding, so the session can write it again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

@@ -14,8 +14,6 @@ Differs: a body is limited to 3 MiB, even if the message in it is small enough.
 Left out: WebSockets, through which etcd accepts further requests during a call.
 """
 
-from __future__ import annotations
-
 from collections import deque
 
 import trio

@@ -11,8 +11,6 @@ Differs: a call that times out always ends with the status "deadline exceeded"; 
 than 300 deep is treated as one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING
 

@@ -18,8 +18,6 @@ Source: RFC 9113; gRPC over HTTP2; grpc-go internal/transport/http2_server.go.
 Read next: `etcd.server.v3.handlers`.
 """
 
-from __future__ import annotations
-
 import socket
 import time
 from collections.abc import Iterator

@@ -20,8 +20,6 @@ Source: etcd 3.4 etcdserver/api/v3rpc (interceptor.go for the checks before each
 Read next: `etcd.server.database`.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 import trio

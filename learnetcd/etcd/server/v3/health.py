@@ -9,8 +9,6 @@ the process is up; `/health` says whether the member can commit a request.
 Source: gRPC's health checking protocol; etcd 3.4 etcdserver/api/v3rpc/grpc.go.
 """
 
-from __future__ import annotations
-
 import trio
 
 from learnetcd.etcd.server.v3.call import Call

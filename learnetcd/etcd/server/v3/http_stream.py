@@ -13,8 +13,6 @@ Differs: plain HTTP requests are served over HTTP/2 even without TLS, where etcd
 Source: RFC 9113, section 8 (HTTP semantics).
 """
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Mapping

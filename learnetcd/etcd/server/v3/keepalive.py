@@ -12,8 +12,6 @@ the connection. Any response that the server sends resets the count.
 Source: grpc-go internal/transport/http2_server.go, handlePing; etcd 3.4 embed/etcd.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.duration import parse_duration

@@ -10,8 +10,6 @@ the request arrived. The member's trace and its recording show only the first st
 Source: etcd 3.4 etcdserver/v3_server.go, Range: `linearizableReadNotify`, then a read transaction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import trio

@@ -12,8 +12,6 @@ Source: etcd 3.4 etcdserver/v3_server.go (LeaseRenew, LeaseTimeToLive).
 Differs: a follower pauses briefly before it forwards a lease request again. etcd retries at once.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import trio

@@ -13,11 +13,8 @@ Differs: Campaign fails if the candidate's lease expired while it was waiting. e
 candidate that it is the leader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable
 from functools import wraps
-from typing import TypeAlias
 
 from learnetcd.etcd.api_v3.lock_queue import Candidates, compare_create_revision, read_queue
 from learnetcd.etcd.member.api_v3.v3_clients import header
@@ -54,7 +51,7 @@ NO_LEADER = Status(Code.UNKNOWN, "election: no leader")
 NOT_LEADER = Status(Code.UNKNOWN, "election: not leader")
 NO_LEADER_KEY = Status(Code.UNKNOWN, '"leader" field must be provided')
 
-Handler: TypeAlias = "Callable[[Client, Call], Awaitable[Message | None]]"
+type Handler = Callable[[Client, Call], Awaitable[Message | None]]
 
 
 def mask_error_codes(

@@ -16,8 +16,6 @@ Differs: an abandoned Lock or Campaign call keeps its key if another call with t
 taken it over, which costs that call one revision. etcd deletes the key, even under a holder.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import trio

@@ -15,8 +15,6 @@ Differs: `Hash` covers only the v3 store. etcd's covers its whole database, incl
 the membership.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from hashlib import sha256
 

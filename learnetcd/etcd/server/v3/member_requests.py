@@ -6,8 +6,6 @@
 Requests take the same path as v2 requests, through the same driver and its gates.
 """
 
-from __future__ import annotations
-
 from typing import cast
 
 import trio

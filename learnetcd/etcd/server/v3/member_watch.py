@@ -7,8 +7,6 @@ other keys never wake it. Between two calls nothing is buffered: the next call r
 missed from the store's history.
 """
 
-from __future__ import annotations
-
 import trio
 
 from learnetcd.etcd.api_v3.outcomes import failure_status

@@ -6,8 +6,6 @@
 Source: etcd 3.4 etcdserver/api/v3rpc/member.go; etcdserver/server.go (PromoteMember).
 """
 
-from __future__ import annotations
-
 import trio
 
 from learnetcd.etcd.api_v2.member_changes import build_change_request, check_promote

@@ -1,7 +1,5 @@
 """The service: what gRPC connections and the JSON gateway of one server share."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable
 
 from learnetcd.errors import unwrap_exception_group

@@ -26,8 +26,6 @@ Source: etcd 3.4.31 etcdserver/api/v3rpc/watch.go; mvcc/watchable_store.go (a sl
 "victim", and then unsynced).
 """
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from dataclasses import replace

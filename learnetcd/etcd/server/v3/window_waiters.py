@@ -7,8 +7,6 @@ A response that has had its turn wakes the next one if some of the connection's 
 update therefore costs the same however many responses are stalled.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 
 import trio

@@ -21,8 +21,6 @@ Differs: bbolt also reuses pages that were both allocated and freed after an ope
 Source: bbolt's db.go (`beginRWTx`, `freePages`), tx.go (`Commit`).
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable
 from contextlib import suppress

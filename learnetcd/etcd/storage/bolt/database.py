@@ -19,8 +19,6 @@ Left out: modifying nested buckets, which etcd does not use. A commit preserves 
 Source: etcd 3.4 mvcc/backend/backend.go (`defrag`).
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress

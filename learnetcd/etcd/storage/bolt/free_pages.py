@@ -13,8 +13,6 @@ reaches.
 Source: bbolt's freelist.go, freelist_hmap.go.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.storage.bolt.meta import NOT_STORED

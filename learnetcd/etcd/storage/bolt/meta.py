@@ -12,8 +12,6 @@ The *high-water mark* is the number of pages ever allocated. The file may be lon
 Source: bbolt's db.go, `meta`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from struct import Struct

@@ -16,8 +16,6 @@ edit.
 Source: bbolt's page.go, node.go.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Iterator, Sequence
 from struct import Struct, unpack_from

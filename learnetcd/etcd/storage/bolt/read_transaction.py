@@ -16,8 +16,6 @@ A missing bucket behaves like an empty one.
 Source: bbolt's bucket.go, cursor.go, tx.go (`WriteTo`); etcd 3.4 etcdctl's snapshot status.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from struct import Struct

@@ -24,8 +24,6 @@ by the caller. The trees hold the same data, and each program can continue from 
 Source: bbolt's node.go (`split`, `spill`, `rebalance`), bucket.go (`inlineable`).
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Mapping, Sequence
 

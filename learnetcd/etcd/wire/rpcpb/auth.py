@@ -3,8 +3,6 @@
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto, auth/authpb/auth.proto.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from learnetcd.etcd.wire.proto3 import BOOL, BYTES, STRING, UINT64, Message, field, repeated

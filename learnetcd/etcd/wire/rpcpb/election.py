@@ -3,8 +3,6 @@
 Source: etcd 3.4 etcdserver/api/v3election/v3electionpb/v3election.proto.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.wire.proto3 import BYTES, INT64, Message, field
 from learnetcd.etcd.wire.rpcpb.values import KeyValue, Response
 from learnetcd.util.fast_dataclass import fast_dataclass

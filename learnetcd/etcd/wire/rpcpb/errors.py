@@ -8,8 +8,6 @@ Clients identify errors by their messages, so ours match etcd's exactly.
 Source: etcd 3.4 etcdserver/api/v3rpc/rpctypes/error.go; gRPC's status codes.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from learnetcd.util.fast_dataclass import fast_dataclass

@@ -3,8 +3,6 @@
 Source: gRPC's health checking protocol, grpc/health/v1/health.proto.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from learnetcd.etcd.wire.proto3 import STRING, Message, field

@@ -10,8 +10,6 @@ Exactly one request field is set. A v2 entry always starts with 08, and this mes
 Source: etcd 3.4 etcdserver/etcdserverpb/raft_internal.proto.
 """
 
-from __future__ import annotations
-
 from enum import EnumMeta
 
 from learnetcd.etcd.wire.proto3 import (

@@ -3,8 +3,6 @@
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto, lease/leasepb/lease.proto.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.wire.proto3 import BOOL, BYTES, INT64, STRING, Message, field, repeated
 from learnetcd.etcd.wire.rpcpb.values import Response
 from learnetcd.util.fast_dataclass import fast_dataclass

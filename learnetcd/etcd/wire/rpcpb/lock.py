@@ -3,8 +3,6 @@
 Source: etcd 3.4 etcdserver/api/v3lock/v3lockpb/v3lock.proto.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.wire.proto3 import BYTES, INT64, Message, field
 from learnetcd.etcd.wire.rpcpb.values import Response
 from learnetcd.util.fast_dataclass import fast_dataclass

@@ -3,8 +3,6 @@
 Source: etcd 3.4 etcdserver/etcdserverpb/rpc.proto.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from learnetcd.etcd.wire.proto3 import (

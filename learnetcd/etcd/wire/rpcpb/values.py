@@ -3,8 +3,6 @@
 Source: etcd 3.4 mvcc/mvccpb/kv.proto, etcdserver/etcdserverpb/rpc.proto.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 from typing import Self
 

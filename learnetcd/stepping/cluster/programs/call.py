@@ -1,7 +1,5 @@
 """One HTTP request of a simulated client: its way to a member, its response, and any events."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, cast
 

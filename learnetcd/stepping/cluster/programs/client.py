@@ -1,7 +1,5 @@
 """The Python client on a simulated cluster, where it has a name and can fail."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.client import v3

@@ -1,7 +1,5 @@
 """The links between clients and members, for `isolate`, `cut` and `heal`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

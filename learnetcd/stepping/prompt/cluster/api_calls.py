@@ -4,8 +4,6 @@ The apiserver's code blocks, so it runs with a `Journal`: it is run again from i
 response from etcd arrives, and the journal supplies the earlier responses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from typing import cast
@@ -18,7 +16,7 @@ from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.stepping.prompt.cluster.connection import Connection
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.journal import Journal
-from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
+from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Steps, Wait
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Note
 from learnetcd.stepping.simulator.kubernetes import errors, rollouts
@@ -100,7 +98,7 @@ class Caller:
         listing = yield from self.call("list", kind, lambda api: api.list(kind))
         return listing.items
 
-    def call(
+    def call[Result](
         self, verb: str, kind: str, operation: Callable[[ApiServer], Result], version: int = 0
     ) -> Steps[Result]:
         """Run an operation between the two notes that describe it to the pictures."""

@@ -7,8 +7,6 @@ Every member with the flag samples its revision, but only the leader compacts.
 Source: etcd 3.4 etcdserver/api/v3compactor.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from learnetcd.etcd.etcdctl.failures import RequestError

@@ -1,7 +1,5 @@
 """Snapshot files: `snapshot save` and `restore`, and the bytes that other commands read."""
 
-from __future__ import annotations
-
 from hashlib import sha256
 from typing import TYPE_CHECKING
 

@@ -7,8 +7,6 @@ Options are looked up by their letters:
     journalctl   -e end   -f follow   -n lines   -p priority   -r reverse   -S since   -u unit
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

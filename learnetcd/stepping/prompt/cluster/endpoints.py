@@ -6,8 +6,6 @@
 A name such as `--endpoints=S2` works too.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.etcdctl.endpoints import Endpoint

@@ -1,7 +1,5 @@
 """`etcdctl` and `etcdutl` at the prompt: the real command code on a simulated host, with hints."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """Which lines are etcdctl commands, which of those can be simulated, and advice about them."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Sequence

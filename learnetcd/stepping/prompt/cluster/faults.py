@@ -6,8 +6,6 @@
 The prompt never suggests any other scene command, but it accepts them on a line of their own.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

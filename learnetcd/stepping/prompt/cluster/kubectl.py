@@ -3,8 +3,6 @@
 Source: k8s.io/kubectl pkg/cmd, for the wording of the output.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from functools import partial

@@ -3,8 +3,6 @@
 Left out: other kinds, and the fields that a simulated object does not have.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.stepping.prompt.cluster.api_calls import CommandError
 from learnetcd.stepping.simulator.kubernetes.objects import API_VERSIONS, NAMESPACE, ApiObject

@@ -6,8 +6,6 @@ so as the real ones would, with `<unknown>` and `Pending`.
 Source: kubernetes pkg/printers/internalversion/printers.go.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

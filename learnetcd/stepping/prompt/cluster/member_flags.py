@@ -5,8 +5,6 @@ A flag of the current command overrides one of an earlier start, which overrides
 The server's code parses the flags. It is imported late, because few runs need it.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

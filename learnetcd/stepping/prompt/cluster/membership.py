@@ -4,8 +4,6 @@ In the profile `paper` and in most scenes, a change may endanger the quorum, and
 starts the new member. It does that for `Cluster.etcdctl` too, except in an incident.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

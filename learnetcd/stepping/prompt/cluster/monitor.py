@@ -6,8 +6,6 @@ the next command continues from there. The messages, and the limits that cause t
 Source: etcd 3.4 etcdserver/raft.go, wal/wal.go, etcdserver/api/rafthttp/probing_status.go.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@
 A member keeps the flags of its last start, except for `--force-new-cluster`.
 """
 
-from __future__ import annotations
-
 import re
 from functools import partial
 

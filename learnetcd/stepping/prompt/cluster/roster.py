@@ -3,8 +3,6 @@
 Where a function takes both, `member` is the one whose list is read, and `number` is the one listed.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.member import identity, standalone

@@ -7,8 +7,6 @@ Source: etcd 3.4 clientv3/options.go (FailFast), clientv3/retry.go.
 Left out: gRPC's backoff, which delays a reconnection by a second or more.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial

@@ -5,8 +5,6 @@ and effects go through `journal.once`, so that a rerun sees the same values and 
 twice.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
@@ -35,7 +33,7 @@ from learnetcd.stepping.prompt.cluster.connection import Connection
 from learnetcd.stepping.prompt.cluster.simulated_clients import SimulatedClient, SimulatedV2Client
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.journal import RESTART, Journal
-from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Result, Steps, Wait
+from learnetcd.stepping.prompt.shell.scheduler import Interrupted, Steps, Wait
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.language.scene_commands import YOU
 from learnetcd.util.text import bytes_to_text, text_to_bytes
@@ -104,7 +102,7 @@ class SimulatedHost:
             CURRENT_HOST.reset(token)
         return CommandEnded(0)
 
-    def perform(self, action: Callable[[], Steps[Result]]) -> Result:
+    def perform[Result](self, action: Callable[[], Steps[Result]]) -> Result:
         """Return the result of an action that takes time. The command expects Python's Ctrl+C."""
         try:
             return self.journal.perform(action)
@@ -199,7 +197,7 @@ class SimulatedHost:
         """Return a client for the v2 API of simulated members."""
         return SimulatedV2Client(settings, self)
 
-    def run_all(self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
+    def run_all[Result](self, tasks: Sequence[Callable[[], Result]]) -> list[Result]:
         """Run tasks in turn, because the journal has one order."""
         return [task() for task in tasks]
 

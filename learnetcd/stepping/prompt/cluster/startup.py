@@ -8,8 +8,6 @@ The server's code makes the checks. It is imported late, because few runs need i
 Source: etcd 3.4 etcdserver/server.go, NewServer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Left out: users, backups and `member update`.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`kubeadm certs` and `openssl x509`, with the output of the real programs."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.stepping.prompt.cluster.kubectl_output import table

@@ -1,7 +1,5 @@
 """etcdctl, etcdutl and curl on the node: the prompt's own, behind the node's TLS and addresses."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

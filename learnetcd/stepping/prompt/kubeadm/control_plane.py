@@ -8,8 +8,6 @@ to an earlier revision, so the cache is never notified of the restored objects.
 Source: k8s.io/apiserver pkg/storage/cacher, and pkg/storage/storagebackend/factory/etcd3.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl.endpoints import Endpoint, InvalidUrlError
 from learnetcd.etcd.etcdctl.v3.settings import parse_endpoint
 from learnetcd.etcd.store_v3.key_range import end_of_prefix, key_range

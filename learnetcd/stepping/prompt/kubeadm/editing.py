@@ -4,8 +4,6 @@ Its text box belongs to the view. Saving types the `sed` command that makes the 
 edit can be undone, reviewed and shared like any other line.
 """
 
-from __future__ import annotations
-
 import shlex
 from difflib import SequenceMatcher
 from typing import TYPE_CHECKING, NamedTuple

@@ -5,8 +5,6 @@ Source: etcd 3.6.5 server/embed/config.go, server/etcdmain/config.go.
 Left out: checking the values of the added flags, none of which has an effect here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.errors import UserError

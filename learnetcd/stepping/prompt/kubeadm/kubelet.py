@@ -10,8 +10,6 @@ Its delay before a restart doubles each time.
 Left out: probes and images.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from hashlib import sha256
 from posixpath import basename, dirname

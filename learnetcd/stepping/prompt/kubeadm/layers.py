@@ -4,8 +4,6 @@ A *layer* is one thing that kubectl depends on: etcd's manifest, its volume and 
 the certificates, the apiserver and so on. Each has a short state, and a problem if it is broken.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.prompt.kubeadm import pki
 from learnetcd.stepping.prompt.kubeadm.control_plane import UNAUTHORIZED, ControlPlane
 from learnetcd.stepping.prompt.kubeadm.kubelet import Kubelet

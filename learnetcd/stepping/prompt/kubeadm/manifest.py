@@ -7,8 +7,6 @@
 Left out: all other fields, of which a change only restarts the Pod.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import lru_cache
 from importlib.resources import files

@@ -1,7 +1,5 @@
 """The node: its files, the task that runs its kubelet, and its own commands."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """kubectl on the node. It adds the node and its static Pods to the prompt's own kubectl."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.stepping.prompt.cluster import kubectl

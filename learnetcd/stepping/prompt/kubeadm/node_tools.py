@@ -1,7 +1,5 @@
 """`crictl`, `systemctl`, `journalctl` and `ps`, in the forms that guides use."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

@@ -5,8 +5,6 @@ There is no cryptography: a certificate is a name, an issuer and two dates, in a
 Source: kubeadm cmd/kubeadm/app/phases/certs/certlist.go; Go's crypto/tls, for the errors.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, b64encode
 from collections.abc import Callable

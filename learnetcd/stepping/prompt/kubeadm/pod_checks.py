@@ -3,8 +3,6 @@
 etcd's flags are checked by the server's own code. Of the other programs, only the files are known.
 """
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from learnetcd.errors import UserError

@@ -5,8 +5,6 @@ Texts are built in a `Pipe`, which refuses to grow beyond the size limit of a fi
 Left out: several commands in one script, ranges of patterns, the hold space, and changes of case.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING, NamedTuple
 

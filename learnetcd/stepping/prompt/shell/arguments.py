@@ -5,8 +5,6 @@
 Any option that `OPTIONS` does not list is refused.
 """
 
-from __future__ import annotations
-
 import getopt
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """`$((...))`: sums, products and quotients of 64-bit integers."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """The context of a command: its variables, functions, files and streams."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -6,8 +6,6 @@ First, variables, arithmetic and commands are substituted. Their unquoted result
 whitespace, and finally wildcards are matched against the files.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """The commands that change files and folders, with the messages of GNU coreutils."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

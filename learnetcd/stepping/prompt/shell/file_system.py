@@ -12,8 +12,6 @@ world's decisions, or refuses all of them if the world cannot represent the resu
 Left out: links, and access checks, because everything runs as root.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase

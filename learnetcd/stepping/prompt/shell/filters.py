@@ -1,7 +1,5 @@
 """The prompt's text filters. They print what GNU's do in the C locale, or refuse."""
 
-from __future__ import annotations
-
 import base64
 import re
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """`grep`, which prints each line as soon as it arrives, so that it can follow a watch or a log."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.prompt.shell.arguments import (

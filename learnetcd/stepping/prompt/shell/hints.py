@@ -1,7 +1,5 @@
 """What the shell says besides a command's output: what it cannot run, and what to try next."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """The interpreter of the prompt's shell: it runs parsed commands as tasks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ kill -KILL %1      the client dies, so its lock lasts until its lease expires
 kill -STOP $!      the client freezes, but a command that it runs continues
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.prompt.cluster import endpoints, processes

@@ -8,12 +8,10 @@ far from a journal.
     run 2    put x 1 ... send the request, print OK       the journal has the response
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import cast
 
-from learnetcd.stepping.prompt.shell.scheduler import Result, Steps
+from learnetcd.stepping.prompt.shell.scheduler import Steps
 
 RESTART = object()
 """The result of an action after which the code starts again, with an empty journal."""
@@ -33,7 +31,7 @@ class Journal:
         self._position = 0
         self._pending: Steps[object] | None = None
 
-    def run(self, function: Callable[[], Result]) -> Steps[Result]:
+    def run[Result](self, function: Callable[[], Result]) -> Steps[Result]:
         """Call a function again and again, until it has all the results that it needs."""
         while True:
             self._position = 0
@@ -51,17 +49,17 @@ class Journal:
             else:
                 self._results.append(result)
 
-    def perform(self, action: Callable[[], Steps[Result]]) -> Result:
+    def perform[Result](self, action: Callable[[], Steps[Result]]) -> Result:
         """Return the result of an action that takes time, or abandon this run to perform it."""
         if self._pending is None and self._position == len(self._results):
             self._pending = action()
-        return cast("Result", self._replay())
+        return cast(Result, self._replay())
 
-    def once(self, action: Callable[[], Result]) -> Result:
+    def once[Result](self, action: Callable[[], Result]) -> Result:
         """Perform an instant action in the first run that reaches it, and repeat its result."""
         if self._pending is None and self._position == len(self._results):
             self._results.append(action())
-        return cast("Result", self._replay())
+        return cast(Result, self._replay())
 
     def _replay(self) -> object:
         if self._pending is not None:  # this also stops the `finally` blocks of an abandoned run

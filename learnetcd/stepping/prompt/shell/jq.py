@@ -1,7 +1,5 @@
 """The part of `jq` that selects values by path, as in `jq -r '.[0].Status.header.revision'`."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

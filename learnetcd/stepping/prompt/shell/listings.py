@@ -1,7 +1,5 @@
 """The commands that list files, their sizes and their checksums: `ls`, `du`, `df`, `sha256sum`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from hashlib import sha256
 from math import ceil

@@ -13,8 +13,6 @@ at most once.
 Left out: back references, and named classes such as `[[:digit:]]`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

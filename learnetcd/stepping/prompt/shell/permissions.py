@@ -3,8 +3,6 @@
 Left out: the set-ID and sticky bits, and a list of users, so any name is accepted.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -5,11 +5,9 @@ resumes it after the step that satisfies it. Tasks never change the world. They 
 decision they want, so they behave the same whether a run is being made or replayed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, TypeAlias, TypeVar
+from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.tracing import discard
@@ -29,8 +27,6 @@ PROCESS_START_MS = 20
 EXIT_INTERRUPTED = 128 + 2
 """The exit code after SIGINT."""
 
-Result = TypeVar("Result")
-
 
 @dataclass(frozen=True, slots=True)
 class Wait:
@@ -47,7 +43,7 @@ class Wait:
     """Whether to ask for the decision yet. A recording may contain it at an earlier step."""
 
 
-Steps: TypeAlias = Generator[Wait, Decision | None, Result]
+type Steps[Result] = Generator[Wait, Decision | None, Result]
 
 
 class Interrupted(BaseException):

@@ -5,8 +5,6 @@ as a watch, moves to the background by itself, because the prompt has only one i
 named terminal, such a job keeps that terminal until it ends or is frozen.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.prompt import terminals

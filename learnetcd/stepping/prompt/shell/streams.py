@@ -1,7 +1,5 @@
 """Where text goes: the transcript, pipes and files."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """The small Unix commands of the prompt, with their most common options."""
 
-from __future__ import annotations
-
 import operator
 import re
 

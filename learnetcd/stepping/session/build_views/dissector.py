@@ -17,8 +17,6 @@ interfaces show neither its text nor its bytes.
 Left out: the bytes of a snapshot in flight, which is as large as the store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from enum import Enum

@@ -1,7 +1,5 @@
 """Elections, counted from trace events: who voted for whom, and which terms had no leader."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import field
 from itertools import pairwise

@@ -19,8 +19,6 @@ a real member would return. In a live run, the bytes are captured at the socket.
 Clients of the v3 API use gRPC; see `grpc_exchange`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

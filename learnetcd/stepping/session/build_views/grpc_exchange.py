@@ -16,8 +16,6 @@ HTTP/2 compresses headers with HPACK, so the important ones are shown decoded. M
 they appear on the wire.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

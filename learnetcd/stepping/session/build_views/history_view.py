@@ -1,7 +1,5 @@
 """The views of a history as a whole: its cluster, its invariants and its safety rules."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES

@@ -14,8 +14,7 @@ expired key.
 The tree may be large, so a view requests only as many keys as it can display.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator
 from itertools import islice
 
 from learnetcd.etcd.member import namespace
@@ -45,7 +44,7 @@ def keyspace_view(member: Member, count: int) -> KeyspaceView:
     )
 
 
-def client_nodes(store: Store) -> islice[Node]:
+def client_nodes(store: Store) -> Iterator[Node]:
     """The nodes that clients can see, each directory before its contents."""
     root = find(store.root, namespace.CLIENTS)
     nodes = () if root is None else walk_nodes(root)

@@ -1,7 +1,5 @@
 """Landmarks: the marks on a branch's timeline, collected as its steps are replayed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import field
 

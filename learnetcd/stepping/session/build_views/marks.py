@@ -11,8 +11,6 @@ knows. *Applied* describes its store, which is what clients read.
 A log may be long, so a view asks only for the entries and records that it can display.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -3,8 +3,6 @@
 User interfaces request both after every step, so recent sentences and all marks are cached.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.tracing import TraceEvent

@@ -13,8 +13,6 @@ Left out: old requests. Only the most recent entries and records are searched, s
 view costs no more in a long run than in a short one.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import NamedTuple
 

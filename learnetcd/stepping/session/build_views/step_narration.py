@@ -11,8 +11,6 @@ Outside actions, such as a partition, a dropped message or a crash, emit no trac
 `simulator.sentences` describes those.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

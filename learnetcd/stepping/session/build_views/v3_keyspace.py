@@ -13,8 +13,6 @@ Members that have applied the same entries have the same keys and leases. Howeve
 its own watchers, and only the leader tracks a lease's remaining TTL.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import lru_cache
 from heapq import nsmallest

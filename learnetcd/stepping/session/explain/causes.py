@@ -14,8 +14,6 @@ This module follows a single chain. Some steps have several causes, such as the 
 counted; `origins` traces those.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import KeyRequest, Method, Outcome, ReadKind, V3MemberResponse

@@ -12,8 +12,6 @@ lines give the reasons. Only a leader commits by counting replicas, so for a lea
 commit rule to what it knows. A follower learns the commit index from the leader.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.raft.entry import Entry

@@ -8,8 +8,6 @@
 The prediction comes from delivering the message in a fork of the world.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from learnetcd.errors import UserError

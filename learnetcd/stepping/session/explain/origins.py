@@ -8,8 +8,6 @@ counted votes from earlier steps, and a leader that commits has counted earlier 
 This module follows both kinds of link to build a graph.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.tracing.elections import BecameLeader, ElectionStarted, VoteCounted

@@ -4,8 +4,6 @@ Evaluating a rule again can give other reasons: a leader that needed two votes w
 after a fourth member has joined.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from learnetcd.etcd.raft.raft import Raft

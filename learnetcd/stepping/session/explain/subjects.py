@@ -11,8 +11,6 @@
 or what is in progress.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

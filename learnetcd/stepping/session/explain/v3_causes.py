@@ -8,8 +8,6 @@ When a rule rejects a request, the error carries that rule's verdict. A transact
 branch comes from the trace, because the member reports it when it applies the transaction.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.errors import UserError

@@ -12,8 +12,6 @@ candidate would send now and applies the voter's own rule to it. A request with 
 clears the voter's vote (Raft §5.1), so the rule sees the state after that reset.
 """
 
-from __future__ import annotations
-
 from copy import copy
 from dataclasses import replace
 

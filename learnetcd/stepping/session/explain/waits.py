@@ -9,8 +9,6 @@ received it. A linearizable read needs a read index instead of an entry. The exp
 the first of these steps that the request has not completed.
 """
 
-from __future__ import annotations
-
 from enum import StrEnum
 from typing import NamedTuple
 

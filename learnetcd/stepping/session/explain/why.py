@@ -20,8 +20,6 @@ This module only dispatches each question:
     v3_causes    responses to v3 clients, revisions and leases
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.build_views.narration import TimelineNarrator
 from learnetcd.stepping.session.explain import causes, commits, messages, v3_causes, votes

@@ -1,7 +1,5 @@
 """What a user can do to a session's members and network."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Moving through a session's run: forward, back, and between branches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.errors import UserError

@@ -1,7 +1,5 @@
 """What a view can ask of a session: its state, narration, predictions and explanations."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from learnetcd.errors import UserError

@@ -1,7 +1,5 @@
 """The requests that a user can send in a session."""
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.request import KeyRequest, MembershipRequest, Method, Request
 from learnetcd.etcd.raft.configuration import Change, ChangeKind, ConfigChange

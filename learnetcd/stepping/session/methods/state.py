@@ -1,7 +1,5 @@
 """The state that all methods of a session share."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.cursor import Cursor
 from learnetcd.stepping.session.lock import RLock, locked
 from learnetcd.stepping.session.run_tree import History

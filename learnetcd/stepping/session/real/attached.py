@@ -15,8 +15,6 @@ A server started with `--allow-hold` can be held at a gate, and its inputs admit
 The gates open when the session ends, even if it crashes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, NoReturn

@@ -1,7 +1,5 @@
 """What is wrong with an attached cluster, what cannot be shown, and what the user can do."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Iterator, Sequence
 

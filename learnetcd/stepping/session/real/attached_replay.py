@@ -4,8 +4,6 @@ Because nothing is simulated, branches and faults are unavailable. For those, st
 `learnetcd serve --record FILE`, which records its inputs in a file that opens as a full session.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NoReturn
 

@@ -11,8 +11,6 @@ A cause is either a *message*, which is received once, or a *level*, such as a c
 which any number of events may depend.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

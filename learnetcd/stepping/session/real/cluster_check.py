@@ -5,8 +5,6 @@ with the default flags always yields the same ID, and `--force-new-cluster` keep
 without its JSON gateway, an etcd reports no cluster ID at all. So leaders and lists count too.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from itertools import combinations

@@ -10,8 +10,6 @@ responses. No pass begins while the user is in the middle of something, so the s
 write are not mixed with others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace

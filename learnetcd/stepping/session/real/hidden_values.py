@@ -7,8 +7,6 @@ Every view and export is made from a session's steps, so hiding the values there
 A member with a trace stream was started in order to show everything, and is left as it is.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import lru_cache
 

@@ -6,8 +6,6 @@ session.plane.kubectl            the path of a kubectl for this cluster
 session.close()
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.kubernetes.keys import key_of

@@ -26,8 +26,6 @@ Time advances only with steps, so timers are frozen between them. Real members c
 Left out: disabled rules (real servers don't support them), profile changes and new machines.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path

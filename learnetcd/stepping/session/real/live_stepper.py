@@ -5,8 +5,6 @@ at the members' gates until a step admits them. And each decision is applied twi
 members, then to their simulated copy (`lockstep`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import replace

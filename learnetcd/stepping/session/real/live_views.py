@@ -12,8 +12,6 @@ and its simulated copy still consider unsynced.
 These details are fetched in the members' thread, at the time they are drawn.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

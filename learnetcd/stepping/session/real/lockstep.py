@@ -10,8 +10,6 @@ what survives a crash. The outcome can therefore differ from the decision, and i
 that is recorded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.errors import UserError

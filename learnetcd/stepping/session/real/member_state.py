@@ -6,8 +6,6 @@
 Events give only the indexes of entries. Their contents come from the reports on either side.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

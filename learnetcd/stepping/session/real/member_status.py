@@ -11,8 +11,6 @@ is small and cheap to build regardless of the size of the log or the store.
 The format is internal to learnetcd and may change in any version.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The member tracker: turns one server's reports into events, each with the state that follows."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple

@@ -9,8 +9,6 @@ The roster follows one cluster. A server of another is an *outsider*: it has a c
 list is ignored. Once only outsiders respond, as after a restore, the roster starts over with them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

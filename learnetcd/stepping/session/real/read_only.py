@@ -9,8 +9,6 @@ and explanations require a `Session`, which `full()` returns; on a read-only ses
 `UserError`.
 """
 
-from __future__ import annotations
-
 from typing import NoReturn, Protocol
 
 from learnetcd.errors import UserError

@@ -10,8 +10,6 @@ indexes are higher than in the scene. Otherwise, every step is the same.
 Left out: disabled rules, knobs, lossy networks and initial timer values.
 """
 
-from __future__ import annotations
-
 from dataclasses import fields
 
 from learnetcd.errors import UserError

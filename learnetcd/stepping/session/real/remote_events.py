@@ -6,8 +6,6 @@ Each event becomes one step, which also holds the state of all members after it.
 have nineteen digits; they are renumbered here, starting at c1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache

@@ -8,8 +8,6 @@ in only one direction: added, started, promoted, removed. A removed ID is never 
 change is taken from the first list that has it, and a list that lags cannot undo it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

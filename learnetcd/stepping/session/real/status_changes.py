@@ -10,8 +10,6 @@ This is all that an etcd tells about Raft, and it also bridges a gap in a trace.
 message and no reason, because a status has neither.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The whole cluster at one step: members, messages in flight, clients, and what can happen next."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

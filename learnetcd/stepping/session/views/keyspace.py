@@ -1,7 +1,5 @@
 """The key space of the v2 store, as clients see it at one member."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

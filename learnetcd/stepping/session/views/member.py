@@ -4,8 +4,6 @@ Logs are not copied. Instead, a `MemberView` provides a function that returns a 
 because a display shows about twenty and a log may have a million.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import Enum

@@ -1,7 +1,5 @@
 """Annotated bytes: the fields of a WAL record, a peer message or an HTTP request."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

@@ -1,7 +1,5 @@
 """Views of a run: its narration, its timeline marks, and diagrams that span several steps."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from learnetcd.view_model.labels.label import NO_LABEL, PackedLabel, unpack_label

@@ -3,8 +3,6 @@
 V3StoreView(revision=4, compacted=3, keys=(V3KeyView("x", ...),), leases=..., ...)
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

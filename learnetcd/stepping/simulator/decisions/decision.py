@@ -6,8 +6,6 @@ and a part in `[ ]` is omitted when its field has the default value.
     form = "crash S{member} keep {kept}[ torn {torn}]"        crash S2 keep 0
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import MISSING, fields
 from typing import ClassVar
@@ -16,6 +14,11 @@ from urllib.parse import quote
 from learnetcd.errors import UserError
 from learnetcd.stepping.simulator.request_syntax import format_value
 from learnetcd.util.fast_dataclass import fast_dataclass
+
+type Sentence = str
+"""The type of a field that takes the rest of the line."""
+type Phrase = str
+"""The type of a field that may contain spaces, and is percent-encoded."""
 
 
 class ImpossibleDecisionError(UserError):
@@ -57,8 +60,7 @@ def _format(decision: Decision) -> str:
     defaults: dict[str, str] = {}
     for field in fields(decision):
         text = format_value(getattr(decision, field.name))
-        # A `Phrase` may contain spaces, so it is percent-encoded.
-        values[field.name] = quote(text) if field.type == "Phrase" else text
+        values[field.name] = quote(text) if field.type is Phrase else text
         if field.default is not MISSING:
             defaults[field.name] = format_value(field.default)
 

@@ -1,7 +1,5 @@
 """Decisions that become due as time passes, without outside intervention."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.decisions.decision import Decision, MessageDecision
 from learnetcd.util.fast_dataclass import fast_dataclass
 

@@ -1,22 +1,14 @@
 """Decisions that come from outside the cluster: client requests and user commands."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import field
-from typing import TypeAlias
 from urllib.parse import quote
 
 from learnetcd.etcd.member.request import Request
-from learnetcd.stepping.simulator.decisions.decision import Decision
+from learnetcd.stepping.simulator.decisions.decision import Decision, Phrase, Sentence
 from learnetcd.stepping.simulator.request_syntax import format_request
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import printable
-
-Sentence: TypeAlias = str
-"""The type of a field that takes the rest of the line."""
-Phrase: TypeAlias = str
-"""The type of a field that may contain spaces, and is percent-encoded."""
 
 
 @fast_dataclass(frozen=True, slots=True)

@@ -3,12 +3,9 @@
 Besides its `form`, each has a `sentence` that describes it to users. `{name}` is the member's name.
 """
 
-from __future__ import annotations
-
 from typing import TypeAlias, get_args
 
-from learnetcd.stepping.simulator.decisions.decision import Decision
-from learnetcd.stepping.simulator.decisions.external import Phrase
+from learnetcd.stepping.simulator.decisions.decision import Decision, Phrase
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

@@ -1,7 +1,5 @@
 """Network faults, affecting individual messages or whole links."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.decisions.decision import Decision, MessageDecision
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.partitions import Link

@@ -1,7 +1,5 @@
 """Parse a decision from a line of text, using the `form` template of its class."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import fields
@@ -11,7 +9,7 @@ from urllib.parse import unquote
 
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.simulator.decisions import due, external, files, machines, network, programs
-from learnetcd.stepping.simulator.decisions.decision import Decision
+from learnetcd.stepping.simulator.decisions.decision import Decision, Phrase, Sentence
 from learnetcd.stepping.simulator.decisions.external import Submit
 from learnetcd.stepping.simulator.decisions.network import Cut
 from learnetcd.stepping.simulator.request_syntax import VERBS, parse_request, split
@@ -55,33 +53,33 @@ def _kinds_by_verb() -> dict[str, type[Decision]]:
 
 
 _NUMBER = "0|[1-9][0-9]*"  # no leading zeros, so each decision has exactly one spelling
-_FIELD_PATTERNS = {
-    "int": _NUMBER,
-    "bool": "on|off",
-    "str": "[^ ]+",
-    "Phrase": "[^ ]+",
-    "Sentence": ".+",
+_FIELD_PATTERNS: dict[object, str] = {
+    int: _NUMBER,
+    bool: "on|off",
+    str: "[^ ]+",
+    Phrase: "[^ ]+",
+    Sentence: ".+",
 }
-_FIELD_PARSERS: dict[str, Callable[[str], object]] = {
-    "int": int,
-    "bool": lambda word: word == "on",
-    "str": str,
-    "Phrase": unquote,
-    "Sentence": str,
+_FIELD_PARSERS: dict[object, Callable[[str], object]] = {
+    int: int,
+    bool: lambda word: word == "on",
+    str: str,
+    Phrase: unquote,
+    Sentence: str,
 }
 
 
 @cache
 def _field_parsers(verb: str) -> dict[str, Callable[[str], object]]:
     """The functions that convert words to field values for the decision with this verb."""
-    return {field.name: _FIELD_PARSERS[str(field.type)] for field in fields(_kinds_by_verb()[verb])}
+    return {field.name: _FIELD_PARSERS[field.type] for field in fields(_kinds_by_verb()[verb])}
 
 
 @cache
 def _pattern(verb: str) -> re.Pattern[str]:
     """Compile this verb's template into a regular expression."""
     kind = _kinds_by_verb()[verb]
-    types = {field.name: str(field.type) for field in fields(kind)}
+    types = {field.name: field.type for field in fields(kind)}
     # Each `[part]` becomes an optional group, and then each `{field}` becomes a named group.
     pattern = re.escape(kind.form).replace(r"\[", "(?:").replace(r"\]", ")?")
 

@@ -1,11 +1,8 @@
 """Decisions about the named clients of a program (see `client_faults`)."""
 
-from __future__ import annotations
-
 from typing import TypeAlias
 
-from learnetcd.stepping.simulator.decisions.decision import Decision
-from learnetcd.stepping.simulator.decisions.external import Phrase
+from learnetcd.stepping.simulator.decisions.decision import Decision, Phrase
 from learnetcd.util.fast_dataclass import fast_dataclass
 
 

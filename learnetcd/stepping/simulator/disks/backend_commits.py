@@ -13,8 +13,6 @@ each snapshot, so that other runs have no steps for it.
 Source: etcd 3.7 server/etcdserver/cindex/cindex.go; etcd #13766.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.member import Member

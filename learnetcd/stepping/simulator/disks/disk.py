@@ -23,8 +23,6 @@ bytes in files, where a crash can cause a torn write. (A student's own WAL uses 
 Source: etcd 3.3 wal/wal.go, ReadAll.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Protocol
 

@@ -13,8 +13,6 @@ a sync, however, breaks the assumption on which all of Raft's safety depends.
 A fault stays latent until the next write, crash or restart.
 """
 
-from __future__ import annotations
-
 from typing import ClassVar
 
 from learnetcd.etcd.tracing import TraceEvent, member_name

@@ -23,8 +23,6 @@ Left out: flipped bytes, a full disk and lost syncs. `disk_faults` provides thes
 disk.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from functools import partial

@@ -12,8 +12,6 @@ contents, which are all that a member knows after a restart. They are stored as 
 `learnetcd.etcd.storage` produces.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -28,8 +28,6 @@ Left out: conditions on the index, directories, in-order keys and refreshes. The
 dependencies between keys, so the keys involved are not checked here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from enum import Enum

@@ -3,8 +3,6 @@
 A client knows only what its own reads and watches have told it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

@@ -1,7 +1,5 @@
 """What has become of the keys that clients attached to leases."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.request import V3MemberResponse
 from learnetcd.etcd.wire.rpcpb.kv import DeleteRangeResponse, TxnResponse
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeResponse

@@ -12,8 +12,6 @@ Left out: watches and the TTLs of leases, for which etcd promises no linearizabi
 that failed without any effect, which say nothing about a key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Sequence
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

@@ -16,8 +16,6 @@ The model executes requests with `etcd.store_v3`, which the conformance tests co
 evaluates a transaction's conditions itself, so that it also catches a store that ignores them.
 """
 
-from __future__ import annotations
-
 import operator
 from collections import deque
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """An operation on the v3 store, and the keys that it involves."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ write, and a lease expires without any request. The simulator sees every store, 
 these gaps in a history.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

@@ -8,8 +8,6 @@ A *copy* is a data directory, whether or not a member uses it, or a backup. Such
 lead to a working cluster, but it leaves no way back if the next step fails.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from learnetcd.etcd.store_v3.key_range import KeyRange

@@ -4,8 +4,6 @@ Each check judges a state, whichever commands led to it, and returns what is wro
 evidence is the acknowledgments, which outlive a restore, whereas the members' logs do not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.api_v3.outcomes import unwrap_response

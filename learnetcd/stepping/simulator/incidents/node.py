@@ -6,8 +6,6 @@ The node itself is part of the prompt (`learnetcd.stepping.prompt.kubeadm`), who
 each change as a decision.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, NamedTuple
 

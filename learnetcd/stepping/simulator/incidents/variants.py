@@ -6,8 +6,6 @@
 Seed 1 chooses the first variant, seed 2 the second, and so on in a cycle.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 
 

@@ -17,8 +17,6 @@ Left out: properties of a whole run, such as equal stores at the end, linearizab
 leader within a given number of timeouts. See the package docstring.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import TYPE_CHECKING
 

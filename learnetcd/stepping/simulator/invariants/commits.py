@@ -15,8 +15,6 @@ matches the leader's (L9).
 Source: Raft §5.3, §5.4, Figures 3 and 8.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.inputs import ApplyDue, MessageReceived
 from learnetcd.etcd.raft.messages import AppendEntries, Heartbeat, InstallSnapshot
 from learnetcd.etcd.raft.quorum import majority

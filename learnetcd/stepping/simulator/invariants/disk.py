@@ -11,8 +11,6 @@ records may also survive a power failure, but no guarantee can rely on that.
 Only each entry's term is stored, because index and term identify an entry (Log Matching).
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.member.effects import SaveSnapshot, SyncWal, WriteWal

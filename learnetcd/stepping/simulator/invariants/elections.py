@@ -15,8 +15,6 @@ Left out: that a leader is eventually elected. That is a liveness property, not 
 the package docstring.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.inputs import MessageReceived
 from learnetcd.etcd.raft.chunks import Chunks
 from learnetcd.etcd.raft.entry import NO_MEMBER

@@ -15,8 +15,6 @@ The history is stored in append-only `Chunks`, which keeps frames cheap even in 
 that no member can reintroduce are dropped from the front.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from learnetcd.etcd.raft.chunks import Chunks

@@ -21,8 +21,6 @@ Source: Raft Figure 3 for five of the properties. Ghost state corresponds to the
 in Raft's TLA+ specification (`elections`, `allLogs`).
 """
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from dataclasses import field

@@ -13,8 +13,6 @@ entries.
 Source: Raft §5.3, §7, Figure 3.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.roles import Leader
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.invariants.invariant import Finding, Invariant

@@ -15,8 +15,6 @@ Left out: the values themselves. G9 checks that equal indexes imply equal stores
 `linearizability` searches over values.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.inputs import RequestSubmitted
 from learnetcd.etcd.member.request import (

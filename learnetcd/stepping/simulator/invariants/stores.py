@@ -19,8 +19,6 @@ Left out: members that lag more than 200 applied entries behind the others (all 
 at the end of a run), and v2 watches that are recursive or start at a past index.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.effects import NotifyWatcher
 from learnetcd.etcd.member.namespace import to_client_path
 from learnetcd.etcd.raft.config import UNLIMITED

@@ -8,8 +8,6 @@ changes. Its title is what a reader sees, and may be reworded. Wherever a user n
 both are accepted.
 """
 
-from __future__ import annotations
-
 TITLES = {
     "committed is durable": "commit durability",
     "one vote a term": "one vote per term",

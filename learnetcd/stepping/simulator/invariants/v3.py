@@ -17,8 +17,6 @@ is part of L11, "complete watches".
 Source: etcd 3.4 mvcc/kvstore.go; lease/lessor.go; mvcc/watchable_store.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request

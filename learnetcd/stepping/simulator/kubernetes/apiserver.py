@@ -15,8 +15,6 @@ Source: k8s.io/apiserver pkg/storage/etcd3/store.go, watcher.go, errors.go and c
 Left out: HTTP, authentication, validation, admission, and the status subresource.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -7,8 +7,6 @@
 Left out: concurrent requests, and authentication.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 from learnetcd.errors import UserError

@@ -10,8 +10,6 @@ Left out: informers and work queues. Real controllers read from a cache and are 
 whereas these read from the apiserver and run when they are called. Also rolling updates.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.stepping.simulator.kubernetes.errors import ApiError, Conflict, NotFound, Timeout
 from learnetcd.stepping.simulator.kubernetes.objects import ApiObject

@@ -3,8 +3,6 @@
 Source: k8s.io/apimachinery pkg/api/errors.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.proposals import TIMED_OUT
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 

@@ -7,8 +7,6 @@ The watch cache has Pods a, b, but etcd has Pod a.
 The note that starts a call, and the one that ends it, also carry its details in fields of `Note`.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.decisions import Note
 from learnetcd.stepping.simulator.kubernetes.apiserver import ApiServer
 from learnetcd.stepping.simulator.kubernetes.errors import ApiError

@@ -8,8 +8,6 @@ They are stored in Kubernetes' own encoding, so every view decodes them like rea
 Left out: namespaces (everything is in `default`), labels, UIDs and finalizers.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.errors import UserError, unknown_name_error

@@ -5,8 +5,6 @@ Deployment instead of being stored, because a rollout of ten Pods would take doz
 and push the reader's own write out of the picture.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from zlib import crc32
 

@@ -9,8 +9,6 @@ since.
 Source: k8s.io/apiserver pkg/storage/cacher.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

@@ -8,8 +8,6 @@
 Simulated users have no passwords. A client states its name, and the member trusts it.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import AccountRequest
 from learnetcd.etcd.wire.rpcpb import auth
 from learnetcd.etcd.wire.rpcpb.auth import Permission, PermissionType, UserAddOptions

@@ -3,8 +3,6 @@
 Left out: requests that name no API, which `plain_commands` translates into these.
 """
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

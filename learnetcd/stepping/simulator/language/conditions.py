@@ -13,8 +13,6 @@ Left out: conditions on a whole run ("always", "never again"). A property that m
 an invariant, and the `violation` condition tests for those.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import suppress

@@ -36,8 +36,6 @@ use `**`, so it always evaluates quickly.
 Left out: lambdas, comprehensions and f-strings. A field of `members` replaces most loops.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 import re

@@ -1,7 +1,5 @@
 """The form of a command: its syntax, its help text, and the function that reads it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

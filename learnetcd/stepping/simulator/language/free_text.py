@@ -10,8 +10,6 @@ resembles an option, a comment or another command is therefore rejected, unless 
 precedes it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from difflib import get_close_matches

@@ -11,8 +11,6 @@ runs the cluster until it has finished. An API error stops the scene, unless `fa
 or says `maybe`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import Any

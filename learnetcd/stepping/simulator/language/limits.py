@@ -3,8 +3,6 @@
 These limits apply only to typed commands. The decisions in a recording are replayed as they are.
 """
 
-from __future__ import annotations
-
 from decimal import Decimal
 from typing import NamedTuple
 

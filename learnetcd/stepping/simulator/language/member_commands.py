@@ -1,7 +1,5 @@
 """Commands for one member and its disk: `crash S2`, `time out S3`, `sync S1`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Commands for messages and links: `drop S1>S2`, `partition 1|23`, `delay S1>S2 50 80`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -11,8 +11,6 @@ A command is parsed before its cluster is known, so an option of the other API i
 when the command is planned.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

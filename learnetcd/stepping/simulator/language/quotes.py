@@ -8,8 +8,6 @@ in a user's scene or lecture is therefore a warning, not an error, and `--refres
 the most similar sentence. State lines, conditions and results are always checked.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from difflib import SequenceMatcher

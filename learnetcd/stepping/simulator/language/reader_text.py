@@ -8,8 +8,6 @@
 The scene language is for authors, so whatever shows a command to a reader passes it through here.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable

@@ -14,8 +14,6 @@ It also expands a bare `>` to the state lines of all members, and a bare `|` to 
 the last command. An author can therefore write just the commands and generate the rest.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import field, replace

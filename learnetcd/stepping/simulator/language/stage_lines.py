@@ -11,8 +11,6 @@
 A caption's text is optional in each form.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

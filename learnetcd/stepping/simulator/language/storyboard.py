@@ -20,8 +20,6 @@ A storyboard is not part of the run. It applies only as far as a run makes the s
 scene, so a written caption disappears when the learner leaves the script.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import field, replace
 

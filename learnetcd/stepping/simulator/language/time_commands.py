@@ -1,7 +1,5 @@
 """Commands that let time pass: `step`, `run 500 ms`, `run until S2 leads`, `elect S2`."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 

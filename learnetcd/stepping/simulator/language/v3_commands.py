@@ -10,8 +10,6 @@ The vocabulary follows `etcdctl`, which is how most people first use this API.
 Left out: nested transactions, and comparisons on a key range.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from typing import NamedTuple

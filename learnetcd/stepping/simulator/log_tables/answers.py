@@ -1,7 +1,5 @@
 """The answers about a cluster's logs, as sentences."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.raft.quorum import majority

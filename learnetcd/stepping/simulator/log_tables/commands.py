@@ -1,7 +1,5 @@
 """Commands for tables of logs: `start from 1 1 2 / 1 1 / 1 3` and `lose entry S1 3`."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.simulator.decisions import Decision

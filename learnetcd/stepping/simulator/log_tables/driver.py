@@ -1,7 +1,5 @@
 """The driver: it makes the real members follow a `TermPlan`, by choosing which messages arrive."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 

@@ -10,8 +10,6 @@ The notes are part of the run, so a recording or a share code keeps its table an
 At the end, the running members are followers in the same term, and no message is in flight.
 """
 
-from __future__ import annotations
-
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.config import UNLIMITED
 from learnetcd.etcd.tracing import join_member_names

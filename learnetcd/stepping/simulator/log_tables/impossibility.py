@@ -8,8 +8,6 @@
 A table that passes these checks may still be impossible.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import combinations, pairwise
 

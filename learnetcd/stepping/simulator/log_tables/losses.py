@@ -13,8 +13,6 @@ election, because a leader can make a follower's log *less* up to date:
 An entry is identified by the log that ends with it.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 

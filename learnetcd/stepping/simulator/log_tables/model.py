@@ -7,8 +7,6 @@ A member never returns to an earlier term, so every run can be reordered to fini
 the next one begins. This model therefore reaches the same logs as Raft does (Raft Figure 2).
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.etcd.raft.quorum import majority

@@ -4,8 +4,6 @@ The answers assume that members that are down can restart, and that cut links ca
 As in `losses`, an entry is identified by the log that ends with it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import pairwise

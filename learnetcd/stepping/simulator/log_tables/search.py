@@ -9,8 +9,6 @@ If that fails, it adds *hidden* leaders, which left no entry but copied older on
 number of those, so a search that finds nothing proves nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import cache

@@ -7,8 +7,6 @@
 Each number is the term of one entry.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, replace

@@ -9,8 +9,6 @@ These are steps of the run, so a recording shows what each client knew without i
 Left out: requests that cannot be sent. They never become part of the run.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import TYPE_CHECKING
 

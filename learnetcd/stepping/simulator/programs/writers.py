@@ -1,7 +1,5 @@
 """Which request created each recent revision. A client that got no response cannot know that."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING

@@ -8,8 +8,6 @@ as it has applied.
 Where a function takes both, `member` is the one whose list is read, and `number` is the one listed.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NamedTuple
 
 from learnetcd.etcd.member.member import Member

@@ -9,8 +9,6 @@ Source: etcd 3.4 etcdserver/server.go (publish), embed/serve.go.
 Left out: the entry itself, which would shift the indexes of all later ones.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.raft.quorum import majority

@@ -9,8 +9,6 @@ Left out: the age of a connection that a partition or a pause has interrupted, a
 takes to notice a partition.
 """
 
-from __future__ import annotations
-
 from math import inf
 
 from learnetcd.errors import UserError

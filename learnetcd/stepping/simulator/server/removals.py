@@ -11,8 +11,6 @@ Source: etcd 3.4 etcdserver/server.go (Process, applyConfChange).
 Left out: new member IDs. A simulated member's ID is its machine's, so it can be added again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 

@@ -13,8 +13,6 @@ Left out: a new gRPC connection, which sends no request before its handshake. Se
 for the prompt, where every command makes one.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.raft.seeded_random import draw

@@ -5,8 +5,6 @@ are now. It keeps the caption and the clients of the user's last beat, which the
 reading.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.session.run_tree import BackgroundActivity

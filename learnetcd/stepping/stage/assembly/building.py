@@ -1,7 +1,5 @@
 """Building a beat from its parts: its frames, and the flights of its messages (see `model`)."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import lru_cache

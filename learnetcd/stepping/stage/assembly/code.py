@@ -7,8 +7,6 @@ A beat can cover many steps, members and events. `code_of_beat` tries a few rule
 beats reach the last one, which ranks the events by how well they fit the caption.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple

@@ -8,8 +8,6 @@ as it was after the hop's last step. Whatever those steps sent leaves in the nex
 is always seen as it was when it sent a message, however short the real delays were.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ Each picture divides a run into beats of its own, and words them itself. Without
 Cluster calls "S3 restarts" would become "Time passes" in Data, above some other function.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """A frame with the stores, and with what its requests wait for."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.simulator.world import World

@@ -7,8 +7,6 @@ No part spans two written captions, or two typed lines. A long run is divided on
 around the current step, and a part that the current branch shares with the previous one is kept.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right
 from collections.abc import Iterator
 

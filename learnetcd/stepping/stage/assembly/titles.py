@@ -1,7 +1,5 @@
 """The title of a run, and the scene to watch after it."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from learnetcd.stepping.simulator.language import library

@@ -1,7 +1,5 @@
 """Waypoints: the frames in the middle of a beat, which come from replaying its steps."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

@@ -7,8 +7,6 @@ It compares the worlds before and after, so that the sentence reports the main c
     pause S3, while S1 and S2 run        S3 is paused, but its clock keeps running.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing.membership import ConfigurationChanged
 from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import decisions, world_queries

@@ -1,7 +1,5 @@
 """Advice: what the reader can try in a cluster in which nothing more will happen."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.etcd.raft.roles import Leader

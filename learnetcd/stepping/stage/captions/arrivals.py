@@ -1,7 +1,5 @@
 """Captions for a message whose arrival deserves no beat: a heartbeat, or a late reply."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft import messages as raft
 from learnetcd.etcd.raft.replication import rejection_reason
 from learnetcd.etcd.raft.roles import Leader

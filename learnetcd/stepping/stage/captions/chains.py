@@ -7,8 +7,6 @@ one step through it can hold several chains:
     S3's acknowledgment reaches S2 | S2 applies x=1, which it had committed before
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Captions for the faults of a program's clients, which are the same in every picture."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.programs import client_faults
 from learnetcd.stepping.stage.captions.phrases import Caption

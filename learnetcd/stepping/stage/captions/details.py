@@ -1,7 +1,5 @@
 """Captions for a step without a message that deserves no beat: a timer, an fsync, an apply."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.messages import AppendEntriesReply, RequestVoteReply
 from learnetcd.etcd.tracing import TraceEvent, clients, elections, membership, storage, v3
 from learnetcd.etcd.tracing import replication as log

@@ -9,8 +9,6 @@ One event can have several wordings. The span decides, for example, whether a ne
 by another member's vote, or had to wait for its own to reach the disk.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.raft.election import tally_votes

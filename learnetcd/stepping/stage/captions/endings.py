@@ -4,8 +4,6 @@ A cluster never stops. A leader keeps sending heartbeats, and a member without a
 starting elections. After one round of that, the caption says so, and suggests what to try.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.messages import (
     RequestVote,
 )

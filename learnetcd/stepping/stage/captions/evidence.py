@@ -1,7 +1,5 @@
 """Evidence: the elements of the picture that show the cause that a caption reports."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from learnetcd.etcd.raft.messages import Heartbeat

@@ -3,8 +3,6 @@
 S1 and S3 fsync x=1 and acknowledge it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Captions for the writes that record a cluster's own members and version."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member import cluster, namespace
 from learnetcd.etcd.member.request import ClusterRequest
 from learnetcd.stepping.simulator.clients import ClientRecord

@@ -1,7 +1,5 @@
 """Captions for what a user does to a member's machine: its disk, its clock and its settings."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator import decisions
 from learnetcd.stepping.simulator.disks import disk_faults
 from learnetcd.stepping.simulator.world import World

@@ -1,7 +1,5 @@
 """Captions for messages that change nothing: heartbeats, and those that are lost."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 

@@ -6,8 +6,6 @@
 Only a lecture's detours use this. Elsewhere, the no-op is replicated like any other entry.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.tracing import member_name

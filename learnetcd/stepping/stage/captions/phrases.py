@@ -1,7 +1,5 @@
 """The parts from which captions are built."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Captions for a rejected AppendEntries and its retry, which tell a gap from a conflict."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.raft.messages import AppendEntries, AppendEntriesReply

@@ -11,8 +11,6 @@ A recorded step can hold unrelated things (see `chains`), and each gets a senten
 S2 applies put x=1 and responds to the client: OK. S3's acknowledgment was not needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from learnetcd.etcd.raft.messages import AppendEntriesReply

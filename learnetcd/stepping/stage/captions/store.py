@@ -1,7 +1,5 @@
 """Captions for what members do without a client: applying entries, and confirming reads."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -4,8 +4,6 @@ Members work at the same time, so one may apply an entry in a beat that is about
 member that restarts loses its check marks, which must not look as if commits were undone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from learnetcd.etcd.tracing.storage import EntryApplied

@@ -7,8 +7,6 @@ also its reason, unless the author has written one. If it names none, it has no 
 Only an author's words are searched: a generated caption states the kind of its event.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """What a member was before a beat: its role, its term and the entries that it has replaced."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.view_model.model import Frame, Member

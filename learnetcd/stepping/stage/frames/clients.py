@@ -1,7 +1,5 @@
 """The clients in a frame: the latest requests and their responses, in a few words each."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 rule off: own-term      S1's disk lies      S2's clock ×0.9      PreVote on
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from itertools import permutations

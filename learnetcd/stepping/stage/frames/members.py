@@ -1,7 +1,5 @@
 """The members in a frame: their roles, timers and log tiles, and their membership status."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import cast

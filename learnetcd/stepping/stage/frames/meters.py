@@ -1,7 +1,5 @@
 """The voters and the counts of the full edition, for `learnetcd.view_model.facts.meters`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The stores of the full edition's members, reduced to the few keys that a frame can hold."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from itertools import islice
 

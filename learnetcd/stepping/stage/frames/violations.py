@@ -1,7 +1,5 @@
 """A violated invariant, stated as its consequence: `Two leaders were elected in term 2`."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.student_errors import summarize_student_error
 from learnetcd.stepping.simulator.invariants.invariant import Violation

@@ -1,7 +1,5 @@
 """What a member's disk holds, by log index rather than by record."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.entry import Entry, Snapshot, StoredState
 from learnetcd.stepping.simulator.disks.disk import CorruptDiskError, Disk
 from learnetcd.stepping.simulator.disks.file_disk import FileDisk

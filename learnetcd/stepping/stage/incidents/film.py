@@ -4,8 +4,6 @@ Clients write all the time during an incident, so the beats of the ordinary stag
 repair. The film is a recording: watching it does not move the session.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple

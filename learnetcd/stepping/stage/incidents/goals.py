@@ -9,8 +9,6 @@ check (`History.check_goal`). A goal that has been reached stays reached when th
 unless its condition begins with `now`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 

@@ -9,8 +9,6 @@ Unlike a scene's other goals, these judge the present state, so they can be lost
 only its symptom, and leaves the diagnosis to the reader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ clients could notice. A `helps:` condition counts if it was true at the command'
 time. Either may be the late effect of an earlier command, which `debrief` finds out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The labels that a scene's author gives to members and rows."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.simulator.language.storyboard import Labels

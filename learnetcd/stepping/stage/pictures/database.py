@@ -6,8 +6,6 @@ Each column is the room for one record. Without the corrections, a file has a si
 scene command `track database size`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from itertools import islice
 

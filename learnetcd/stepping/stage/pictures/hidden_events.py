@@ -1,7 +1,5 @@
 """The faults and elections that would pass unseen behind a board."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Pause, Resume
 from learnetcd.stepping.simulator.world import World

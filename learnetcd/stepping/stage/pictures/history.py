@@ -7,8 +7,6 @@
 The verdicts come from the linearizability checker. The parts are in the package `calls`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from itertools import count as count_from
 from operator import attrgetter

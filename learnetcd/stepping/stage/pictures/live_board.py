@@ -4,8 +4,6 @@ A board usually hides Raft inside one beat. With real members, each part of a co
 its own, and one more row shows what the client is waiting for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ leader  [1] [1] [4]      ●●│● can win
 (b)     [1]              ●○│○ behind
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace

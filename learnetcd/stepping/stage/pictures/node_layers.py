@@ -7,8 +7,6 @@ member      [ 0 Deployments    ]
 apiserver   [ serving          ]
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.store_v3.key_range import end_of_prefix, key_range

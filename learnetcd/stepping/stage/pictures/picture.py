@@ -1,7 +1,5 @@
 """What a picture is given, and what it computes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping
 
 from learnetcd.etcd.member.member import Member

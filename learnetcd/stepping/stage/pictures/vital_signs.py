@@ -7,8 +7,6 @@
 These are true values from the simulator, which an operator has to infer from metrics and logs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Reasons for what a disk keeps and loses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.etcd.raft.messages import Message

@@ -1,7 +1,5 @@
 """Reasons for elections and heartbeats."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.rules import GRANT_VOTE
 from learnetcd.etcd.raft.verdicts.facts import VoteFacts
 from learnetcd.etcd.tracing import member_name

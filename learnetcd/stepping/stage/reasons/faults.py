@@ -1,7 +1,5 @@
 """Reasons for crashes, pauses and faults of the network."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.quorum import majority
 from learnetcd.etcd.tracing import join_member_names, member_name
 from learnetcd.stepping.simulator import world_queries

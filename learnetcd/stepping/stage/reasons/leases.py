@@ -1,7 +1,5 @@
 """Reasons for leases, and for the TTLs of v2 keys."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.tracing import member_name
 from learnetcd.etcd.tracing.storage import EntryApplied

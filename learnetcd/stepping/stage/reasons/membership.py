@@ -1,7 +1,5 @@
 """Reasons for membership changes, and for who counts toward a majority."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.raft.quorum import majority

@@ -4,8 +4,6 @@ Inside says what one member knows (`pictures.waits`). This picture has all membe
 say that a request is lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

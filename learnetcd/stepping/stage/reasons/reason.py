@@ -1,7 +1,5 @@
 """The text of a reason, which depends on the rules that are in force."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.etcd.tracing import join_member_names
 from learnetcd.stepping.session.ground_truth import GroundTruth

@@ -1,7 +1,5 @@
 """Reasons for what happens to the log: appends, commits, repairs and snapshots."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.raft.replication import collect_commit_facts, match_indexes, quorum_index
 from learnetcd.etcd.raft.verdicts.facts import CommitFacts
 from learnetcd.etcd.tracing import join_member_names, member_name

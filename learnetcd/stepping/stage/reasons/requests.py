@@ -1,7 +1,5 @@
 """Reasons for what has become of a client's request. Every picture gives the same one."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

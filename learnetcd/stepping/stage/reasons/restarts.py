@@ -7,8 +7,6 @@
 Source: etcd 3.4 wal/wal.go and mvcc/backend/backend.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.stepping.simulator.world import World
 from learnetcd.view_model.facts.restarts import SAVED_COMMIT

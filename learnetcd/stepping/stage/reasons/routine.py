@@ -1,7 +1,5 @@
 """Reasons for the steps that deserve no beat, and are seen only one message at a time."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.model.reason import Reason
 
 OLD_TERM = Reason(

@@ -1,7 +1,5 @@
 """Reasons for what Raft normally prevents: which disabled rule or faulty disk allowed it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Reasons for the moment at which a member takes a snapshot."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.world import World

@@ -1,7 +1,5 @@
 """Reasons for what the store has done with a request: its result, or its rejection."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.etcd.member.request import V3MemberResponse

@@ -3,8 +3,6 @@
 Heartbeats that change nothing are left out, except for the last round of a wait.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

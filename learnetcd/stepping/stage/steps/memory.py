@@ -4,8 +4,6 @@ A member that crashes forgets its commit index, and a leader forgets who voted f
 their state alone would suggest that a commit was undone, and could not explain two leaders.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import NamedTuple

@@ -10,8 +10,6 @@ cause, and ends when the members involved have finished their disk writes. The s
 a recorded run and decides how far "Next" goes at the end of one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from learnetcd.etcd.tracing import discard

@@ -4,8 +4,6 @@ Most steps are routine: a heartbeat, a disk sync, a late acknowledgement. A step
 beat has a `Cause`. If several things happen in one step, the first in `KINDS` is its cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from dataclasses import replace
 

@@ -6,8 +6,6 @@ to kube-apiserver that were in progress at that time, and that were about the sa
 Source: kubernetes.io/docs/tasks/debug/debug-cluster/audit.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from contextlib import suppress

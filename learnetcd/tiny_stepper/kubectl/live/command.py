@@ -3,8 +3,6 @@
 The members run freely. The user kills them from another terminal, and restarts them with Enter.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

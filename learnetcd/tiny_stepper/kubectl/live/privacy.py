@@ -8,8 +8,6 @@ leaves its name and a digest, so that the story can say which one an update has 
     'kubectl create secret generic db -n shop …'
 """
 
-from __future__ import annotations
-
 import json
 import re
 import secrets

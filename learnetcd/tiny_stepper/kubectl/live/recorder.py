@@ -4,8 +4,6 @@ Each member's tap (`tiny_tap.py`) reports over a Unix socket, so only what `priv
 stored. Every member reports every write at the same position, so none is lost with a leader.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shlex

@@ -8,8 +8,6 @@ The members report only requests. A store here executes them again, with the sam
 responses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, closing
 from pathlib import Path

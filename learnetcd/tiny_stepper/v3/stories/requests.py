@@ -1,7 +1,5 @@
 """Stories of v3's reads, writes and leases. `learnetcd tui --scenario NAME` opens each in Data."""
 
-from __future__ import annotations
-
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.scenarios.driver import ELECTION_MS, NO_LEADER, Driver, Script, require

@@ -1,7 +1,5 @@
 """The backdrop of a row: which members run and lead, and which links are cut."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Literal, NamedTuple
 

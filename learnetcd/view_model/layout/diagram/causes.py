@@ -1,7 +1,5 @@
 """Causes: what led to an occurrence, and which heartbeats led to nothing."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby

@@ -5,8 +5,6 @@ crashed or paused, its sender got a new role or term, its link changed, it was o
 time passed. Such a message is *late*, and says why: `held`, `sent before S1 crashed`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """The history of a view: as many earlier beats as its diagram has room for."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import dataclass
 from functools import cached_property, lru_cache

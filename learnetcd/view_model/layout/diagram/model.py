@@ -3,8 +3,6 @@
 A *mark* is what the user can select: an arrow, a note or a divider. It has the ID of an occurrence.
 """
 
-from __future__ import annotations
-
 from typing import Literal, NamedTuple
 
 from learnetcd.view_model.labels import Label

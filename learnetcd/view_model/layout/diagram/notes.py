@@ -1,7 +1,5 @@
 """Notes: a change inside a member or a client, in a few words on its lifeline."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@
 Lanes leave the order of the other pictures only while a partition does not fit it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import groupby, pairwise
 

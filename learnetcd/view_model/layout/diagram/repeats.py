@@ -8,8 +8,6 @@
 When requests overlap, most messages are of this kind, and they bury the few that matter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.view_model.layout.diagram.causes import is_routine, with_causes

@@ -10,8 +10,6 @@ and the *aside* below the caption explains a message that has outlived its story
 diagram, which `first_step_of_page` finds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The sizes of a map, in a terminal's cells. It takes the largest that fits."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 MIN_COLUMNS = 56

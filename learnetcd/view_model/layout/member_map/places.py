@@ -8,8 +8,6 @@ No two steps share a cell. Each has a list of places, best first, and takes the 
 The latest step chooses first, so if a small map is full, only an early step is left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.view_model.labels import fit_label, width_in_cells

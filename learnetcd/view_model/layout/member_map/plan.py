@@ -1,7 +1,5 @@
 """The plan of a map: all that a renderer paints, in a terminal's cells or in pixels."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from functools import lru_cache
 from typing import Literal, NamedTuple

@@ -1,7 +1,5 @@
 """The frames of a map and the wires between them, in a terminal's cells."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@ its font and its position in cells. Renderers only draw them, so they all show t
     Typesetter(places).words    # [..., Word(font="heading", y=0, text="inside S1 (leader)"), ...]
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from textwrap import wrap

@@ -3,8 +3,6 @@
 A short form that names no member, such as `skew 900`, acts on the selected one.
 """
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

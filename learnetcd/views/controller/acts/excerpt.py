@@ -3,8 +3,6 @@
 A web page holds the whole run if that fits once its long idle stretches are folded.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.layout.idle_beats import unfolded_beats
 

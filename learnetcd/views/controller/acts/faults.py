@@ -1,7 +1,5 @@
 """Actions that inject and repair faults in members, links and messages."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.etcd.tracing import member_name

@@ -4,8 +4,6 @@ two at once    plays a scene, with a branch that makes the same changes one at a
 add 4          changes the user's own cluster
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.stepping.session.opening import SCENE_API

@@ -1,7 +1,5 @@
 """The commands that crash and restart in one action: `reboot S1`, `power off` and `power on`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 

@@ -9,8 +9,6 @@ Each question is asked only once. Stepping without answering skips it, and press
 disables questions.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError

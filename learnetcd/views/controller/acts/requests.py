@@ -1,7 +1,5 @@
 """Actions that send client requests to the cluster or ask for explanations."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

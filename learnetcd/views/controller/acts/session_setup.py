@@ -1,7 +1,5 @@
 """Actions for scenes and their scripts, rules, profiles, branches and files."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError, unknown_name_error

@@ -1,7 +1,5 @@
 """Actions for the user's own question: another cluster, and what its logs allow to happen."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

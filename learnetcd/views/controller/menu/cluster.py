@@ -1,7 +1,5 @@
 """The menu's items for the cluster as a service: requests, membership, snapshots and settings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from functools import partial

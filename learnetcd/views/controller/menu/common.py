@@ -1,7 +1,5 @@
 """The common actions, with which a menu opens. A search finds the others, and so does `all`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.views.controller.glossary import entries_of

@@ -1,7 +1,5 @@
 """The items of the menu and their groups, and the rows of the lists that it opens."""
 
-from __future__ import annotations
-
 from dataclasses import KW_ONLY, dataclass
 from enum import Enum
 from typing import Literal

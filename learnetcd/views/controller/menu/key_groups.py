@@ -1,7 +1,5 @@
 """The keys that the menu lists, by group, and the other words by which a search finds them."""
 
-from __future__ import annotations
-
 from learnetcd.views.controller.menu.item import Group
 
 LABELS = {

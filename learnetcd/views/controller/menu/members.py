@@ -1,7 +1,5 @@
 """The menu's items for one member: its process, its disk and its clock."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The menu's items for messages and links."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import partial
 

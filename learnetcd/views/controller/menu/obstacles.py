@@ -1,7 +1,5 @@
 """Why a key, a menu item or a typed search would be refused now, according to `preconditions`."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.view_model.model import Frame

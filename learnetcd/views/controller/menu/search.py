@@ -4,8 +4,6 @@ Unlike `learnetcd.util.search`, it matches only the beginnings of words, because
 first result: `start` must not find `restart`, and `lie` must not find `client`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from functools import lru_cache

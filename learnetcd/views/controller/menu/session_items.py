@@ -1,7 +1,5 @@
 """All items of a session's menu."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.stepping.session.real.read_only import ReadOnlySession

@@ -1,7 +1,5 @@
 """The menu's items for keys, other than those that another item offers for each member."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import TYPE_CHECKING

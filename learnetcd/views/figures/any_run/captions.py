@@ -1,7 +1,5 @@
 """A player's caption, completed with what only the player's picture would show."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.etcd.tracing import member_name

@@ -1,7 +1,5 @@
 """Drafts: enough of a beat to decide whether to draw it. Its frames and caption cost far more."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A player or a tiny run has its beats already, so `excerpt_of` wraps those. A sim
 a million steps, so `excerpt_of_history` replays it without building beats.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import NamedTuple

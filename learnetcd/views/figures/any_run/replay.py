@@ -1,7 +1,5 @@
 """The drafts of a simulated run. Unlike a player's beats, theirs have no animation or emphasis."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial

@@ -5,8 +5,6 @@ whether that *block* had only heartbeats and successful puts. Of a series of suc
 ends are replayed, so ten idle minutes cost no more than twenty seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from itertools import accumulate, groupby, pairwise
 from typing import NamedTuple

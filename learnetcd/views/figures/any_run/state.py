@@ -7,8 +7,6 @@
 Long logs lose their common beginning, but never an index at which they differ.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from learnetcd.util.text import count

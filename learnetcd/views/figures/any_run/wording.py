@@ -1,7 +1,5 @@
 """The words of a folded run. It names the writes, because a count would include hidden no-ops."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 

@@ -7,8 +7,6 @@ The text is more than a caption: it contains everything that the image shows, fo
 tests. A notebook displays the image and automatically falls back to the text.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from html import escape
 

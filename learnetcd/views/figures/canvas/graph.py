@@ -9,8 +9,6 @@ drawing ourselves so that graphs match the other figures in both light and dark 
 Graphviz there is no image, but the text form and the DOT source are still available.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from textwrap import wrap
 

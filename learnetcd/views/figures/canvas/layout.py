@@ -17,8 +17,6 @@ It is the only module in this package that starts another program.
 Source: graphviz, Output Formats, plain.
 """
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 import sysconfig

@@ -7,8 +7,6 @@ A symbol has the same meaning in the terminal, in a notebook and in the book. Co
 only difference between symbols, so all are distinguishable in black and white.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.etcd.tracing import member_name

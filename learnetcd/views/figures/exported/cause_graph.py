@@ -10,8 +10,6 @@ Source: `learnetcd/stepping/session/explain/origins.py`, which finds the steps; 
 "happened before".
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.errors import UserError

@@ -7,8 +7,6 @@ A still cannot be hovered over, so it names the votes, and logs that do not fit 
 below it.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@
 It needs only a `ClusterView`, and uses the symbols that all views share.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.session.real.member_status import with_names
 from learnetcd.stepping.session.views import ClientView, ClusterView, MemberView

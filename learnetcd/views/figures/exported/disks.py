@@ -7,8 +7,6 @@ Records to the left of the line survive a power failure. Records to the right ma
 member hasn't acknowledged them yet. For long logs, only the last records are shown.
 """
 
-from __future__ import annotations
-
 from learnetcd.stepping.session.views import ClusterView, MemberView, RecordView
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.canvas.symbols import ROLES, after_crash_text

@@ -18,8 +18,6 @@ fit. A caption gives a v2 key's previous value.
 Source: Herlihy and Wing, Linearizability: A Correctness Condition for Concurrent Objects, 1990, §2.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from textwrap import wrap
 from typing import Any, NamedTuple, TypeAlias

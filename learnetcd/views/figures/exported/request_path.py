@@ -14,8 +14,6 @@ component without a number wasn't involved in the request.
 Left out: watches, and all log entries other than the request's own.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from itertools import product

@@ -9,8 +9,6 @@ appear in the row where it arrives; the row where it was sent lists only its kin
 Each row is thus a line of text that a screen reader can read, preceded by a small drawing.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from itertools import groupby

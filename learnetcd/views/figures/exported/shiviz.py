@@ -20,8 +20,6 @@ Source: Fidge, Timestamps in Message-Passing Systems That Preserve the Partial O
 the format, ShiViz's js/model/parser.js.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator

@@ -13,8 +13,6 @@ but each step has at least a row, and long pauses are shortened.
 Source: Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, 1978, Figure 1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """The words for v3 operations in the figure `operations`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.member.api_v3.v3_descriptions import describe_response, describe_response_body

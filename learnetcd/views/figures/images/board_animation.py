@@ -9,8 +9,6 @@ Each beat plays in this order:
     5. the rows and cursors change, which show what the clients have learned
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from itertools import accumulate, pairwise

@@ -1,7 +1,5 @@
 """The labels of boards in an image. The image grows first, and then the labels shrink."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 

@@ -8,8 +8,6 @@ Columns widen and rows grow to hold their text. The boards of one animation shar
 that nothing moves without a reason.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import accumulate

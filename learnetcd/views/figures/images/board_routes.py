@@ -1,7 +1,5 @@
 """The routes of a board's arrows in an image, and free places for the labels on a board."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 Each shape is a `Sprite` under the ID of its part, so that an animation can compare two boards.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Sequence
 from enum import IntEnum

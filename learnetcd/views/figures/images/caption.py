@@ -1,7 +1,5 @@
 """The caption below a picture. Each noun is a chip in the colors of the object that it names."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.util.text import split_at_spaces

@@ -5,8 +5,6 @@ about *recede*: they get paler colors. Receding and the dark theme both replace 
 or `stroke` with another.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

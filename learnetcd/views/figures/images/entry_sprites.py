@@ -1,7 +1,5 @@
 """The logs beside the ring, as sprites, in the columns that `log_columns` chooses."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from math import ceil
 

@@ -4,8 +4,6 @@ Each shape (a `Sprite`) has a *track*: a list of keyframes, which give its posit
 some times. Subclasses fill the tracks, and `finish` turns each into an `@keyframes` rule.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import NamedTuple
 

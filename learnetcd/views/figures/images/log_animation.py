@@ -1,7 +1,5 @@
 """Animates the picture of the logs: each beat fades from one log grid to the next."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.view_model.model import Beat

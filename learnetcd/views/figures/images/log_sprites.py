@@ -1,7 +1,5 @@
 """Draws a log grid (`learnetcd.view_model.model.log_grid`) as separate SVG shapes."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 

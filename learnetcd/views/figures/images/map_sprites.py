@@ -1,7 +1,5 @@
 """The frames, words and tiles of a member's map as SVG shapes. `member_map` has placed them."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.inside import WAL
 from learnetcd.view_model.layout.member_map.plan import MapFrame, MapTile
 from learnetcd.view_model.layout.member_map.wires import Area

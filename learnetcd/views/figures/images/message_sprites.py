@@ -5,8 +5,6 @@ smaller. On a link, no label rests ahead of one that will arrive before it. A me
 arrived has no arrowhead, lies on the rim of its receiver, and says `got`.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Sequence
 from itertools import product

@@ -6,8 +6,6 @@ Each sprite gets a track of keyframes, and CSS plays all tracks in a loop. A pro
 animate, or a reader who prefers reduced motion, sees the most telling frame.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Sequence

@@ -8,8 +8,6 @@ An image has a fixed size and runs no script, so this is a simpler form of `play
 Sizes are in pixels. Other figures also use `PixelBox`, and the estimates of a text's width.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass

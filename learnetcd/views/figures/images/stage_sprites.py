@@ -4,8 +4,6 @@ A sprite is drawn around the origin and has a place. A still puts each sprite in
 animation compares the sprites of two frames, and moves or fades those that differ.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection, Iterator
 from enum import IntEnum

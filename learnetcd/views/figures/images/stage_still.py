@@ -1,7 +1,5 @@
 """Still pictures of the stage, for places where no script runs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sequence
 
 from learnetcd.view_model.model import Beat, Frame

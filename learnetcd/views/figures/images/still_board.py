@@ -1,7 +1,5 @@
 """A board that belongs to no run, as an SVG image with its caption."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.model import Beat, Frame
 from learnetcd.view_model.model.board import Board
 from learnetcd.views.figures.images.caption import caption as draw_caption

@@ -1,7 +1,5 @@
 """The stores as sprites: a box at the end of each log row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from learnetcd.view_model.labels import wrap_label

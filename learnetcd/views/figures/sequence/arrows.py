@@ -1,7 +1,5 @@
 """The arrows of a sequence diagram: routes that avoid the notes, and free places for labels."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import pairwise
 from math import atan, atan2, cos, degrees, dist, sin

@@ -1,7 +1,5 @@
 """The boxes of a sequence diagram, which hold its notes and the changes of the network."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.view_model.layout.diagram.model import Note

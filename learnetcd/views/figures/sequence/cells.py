@@ -1,7 +1,5 @@
 """The box of a log entry, which has a green edge if its member knows that it is committed."""
 
-from __future__ import annotations
-
 from learnetcd.view_model.model import Frame
 from learnetcd.views.figures.images.colors import COMMITTED, ENTRY_FILLS, WIRE
 from learnetcd.views.figures.images.stage_layout import PixelBox

@@ -13,8 +13,6 @@ An arrow ends on its row. A *slanted* one begins higher up, where its message le
 numbered step of the figure, whereas the `step` of a row or a mark is one of the simulator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from itertools import groupby
 from math import copysign

@@ -3,8 +3,6 @@
 The code that draws such a label adds its gloss to `Sheet.glosses`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from enum import Enum
 

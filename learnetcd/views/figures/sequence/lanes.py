@@ -1,7 +1,5 @@
 """The lanes of a sequence diagram: the clients on the left, and then the members."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from learnetcd.view_model.model import Frame

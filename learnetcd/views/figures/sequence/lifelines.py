@@ -1,7 +1,5 @@
 """The vertical lines of a sequence diagram: the lanes, and the walls of a partition."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from itertools import groupby
 

@@ -3,8 +3,6 @@
 A figure leaves out a leader's no-op, for example, unless the author has written about it.
 """
 
-from __future__ import annotations
-
 import re
 from enum import Enum
 

@@ -1,7 +1,5 @@
 """Remarks: what a step has changed that is neither a message nor a part of a panel."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.view_model.labels.entries import is_no_op

@@ -1,7 +1,5 @@
 """Text, lines and boxes at the sizes of print."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """A sheet: numbered captions in the left margin, a drawing beside each, and a key at the foot."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 

@@ -6,8 +6,6 @@
 `whole_scene` and `any_run` each choose these in their own way.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.view_model.layout.diagram.model import Arrow, DiagramRow, Mark, Note

@@ -1,7 +1,5 @@
 """The words on arrows and notes. Paper has no meter beside them, and no help for a symbol."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.view_model.labels import Label, fit_label

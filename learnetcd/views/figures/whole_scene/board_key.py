@@ -4,8 +4,6 @@ What a color means depends on the kind of board, which its axis reveals: green i
 in a log, but the current version in a store.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.stepping.stage.pictures.kubernetes.cards import CACHE_ROW

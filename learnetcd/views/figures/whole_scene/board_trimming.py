@@ -7,8 +7,6 @@ What remains is adapted to paper: entries lose their ticks, a watcher's line get
 missed events, and in a brief panel a card's text moves onto one line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The members' logs: after each step of a scene about them, or below a sequence diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

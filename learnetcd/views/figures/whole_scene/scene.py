@@ -1,7 +1,5 @@
 """Chooses how a scene is drawn."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.stepping.stage import Stage

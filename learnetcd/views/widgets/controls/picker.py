@@ -4,8 +4,6 @@ The browser opens the field at once, so that nothing typed ahead is taken for a 
 the key and the text with each request, from which Python builds the picker again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 

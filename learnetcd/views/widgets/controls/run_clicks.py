@@ -1,7 +1,5 @@
 """The commands of `player/menus.js` and `player/what_if.js`, as actions of a `Run`."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.errors import UserError

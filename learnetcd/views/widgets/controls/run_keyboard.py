@@ -1,7 +1,5 @@
 """The TUI's keys in a browser, for a run without a session. `keyboard` is for one with."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

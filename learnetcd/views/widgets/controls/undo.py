@@ -3,8 +3,6 @@
 The key `z` takes back one move of any kind, which with a mouse is what Back is for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The exercises of chapter 1: a first cluster."""
 
-from __future__ import annotations
-
 from types import ModuleType
 
 from learnetcd.etcd.tracing import member_name

@@ -1,7 +1,5 @@
 """The exercises of chapter 17: its quiz, and the appendix's tests of the learner's whole member."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.checks.exercise import Hints, OwnMember, Quiz, Right, Statement, Wrong
 from learnetcd_lessons.checks.own_member import (
     check_known_bugs,

@@ -1,7 +1,5 @@
 """The exercises of chapter 13: bootstrapping a cluster, and checking its health."""
 
-from __future__ import annotations
-
 from types import ModuleType
 
 from learnetcd_lessons.checks.cluster_formation import form_clusters

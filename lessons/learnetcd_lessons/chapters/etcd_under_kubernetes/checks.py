@@ -1,7 +1,5 @@
 """What a correct informer and a correct controller leave behind, and the feedback if not."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The exercises of chapter 20: a controller, an informer, and what etcd's failures do to them."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.chapters.etcd_under_kubernetes.checks import run_controller, run_informer
 from learnetcd_lessons.checks.exercise import (
     ClientProgram,

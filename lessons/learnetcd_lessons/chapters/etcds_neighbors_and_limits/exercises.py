@@ -1,7 +1,5 @@
 """The exercises of chapter 21: etcd's neighbors and limits."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Hints,

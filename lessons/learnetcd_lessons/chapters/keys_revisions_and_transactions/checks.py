@@ -3,8 +3,6 @@
 Each check returns feedback for the learner, or "" if what its docstring says is true.
 """
 
-from __future__ import annotations
-
 from itertools import takewhile
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command, V3Request

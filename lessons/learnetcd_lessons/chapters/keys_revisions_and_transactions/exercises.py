@@ -1,7 +1,5 @@
 """The exercises of chapter 10: revisions, transactions, and their v2 counterparts."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd_lessons.chapters.keys_revisions_and_transactions.checks import (

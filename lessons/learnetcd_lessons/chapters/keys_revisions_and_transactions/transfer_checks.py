@@ -1,7 +1,5 @@
 """The check of the exercise `transfer`, and the other clients that its task allows."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import pairwise
 

@@ -1,7 +1,5 @@
 """The exercises of chapter 3: leader election."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from learnetcd.etcd.tracing import member_name

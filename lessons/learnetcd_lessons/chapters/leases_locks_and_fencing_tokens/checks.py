@@ -5,8 +5,6 @@ are two clients, and `ME` is the learner's program. The key `SAVED` stands in fo
 etcd, and holds `TOKEN:NAME`. A request's `asked_at` is a time, and `asked_in` a step of the run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

@@ -4,8 +4,6 @@ A pair such as `("write 1", COMMANDS)` runs the commands just after the program'
 them, `{revision}` and `{index}` stand for the latest revision and etcd index.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 

@@ -1,7 +1,5 @@
 """The checks of the exercise `fenced_update`: who held the v3 lock, and with which tokens."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import pairwise
 

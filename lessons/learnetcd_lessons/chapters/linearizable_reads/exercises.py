@@ -1,7 +1,5 @@
 """The exercises of chapter 9: linearizable and stale reads."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from learnetcd.etcd.tracing import member_name

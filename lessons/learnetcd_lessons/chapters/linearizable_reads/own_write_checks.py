@@ -1,7 +1,5 @@
 """The checks of the exercise `read_own_write`, and the faults that its task allows."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from learnetcd.etcd.tracing import member_name

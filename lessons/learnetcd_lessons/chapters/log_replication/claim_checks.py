@@ -1,7 +1,5 @@
 """The check of the exercise `claim`, and the faults that its task allows."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.cluster.request import status_of
 from learnetcd_lessons.checks.client_programs.faults import (
     FAILOVER,

@@ -1,7 +1,5 @@
 """The exercises of chapter 5: log replication."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.request import Outcome
 from learnetcd.etcd.tracing.replication import EntriesRemoved, LeaderAppended
 from learnetcd.stepping.session.build_views.request_outcomes import is_read, locate_entries

@@ -1,7 +1,5 @@
 """The exercises of chapter 14: membership changes."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from learnetcd_lessons.checks.exercise import (

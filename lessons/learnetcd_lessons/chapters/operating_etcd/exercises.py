@@ -1,7 +1,5 @@
 """The exercises of chapter 19: four incidents on real servers, and the metric that warns of one."""
 
-from __future__ import annotations
-
 from math import inf
 from types import ModuleType
 

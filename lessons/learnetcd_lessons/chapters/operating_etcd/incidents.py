@@ -11,8 +11,6 @@ what the second needs in `servers.notes`:
     seen        the last revision that a watcher could have seen
 """
 
-from __future__ import annotations
-
 import shutil
 import ssl
 import time

@@ -4,8 +4,6 @@ They try every history of one key up to a length, the shortest first, so a mista
 its smallest example.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from copy import deepcopy
 from itertools import product

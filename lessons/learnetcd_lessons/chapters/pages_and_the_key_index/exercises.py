@@ -1,7 +1,5 @@
 """The exercises of chapter 23: the key index, and its compaction."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.chapters.pages_and_the_key_index.checks import (
     check_build_index,
     check_compact_index,

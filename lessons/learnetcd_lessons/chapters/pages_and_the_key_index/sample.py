@@ -6,8 +6,6 @@ old = db.read()                 the file's bytes
 db.describe(old)                "intact at revision 2"
 """
 
-from __future__ import annotations
-
 from importlib.resources import files
 
 from learnetcd.etcd.storage.backend import MemoryDatabase

@@ -1,7 +1,5 @@
 """The exercises of chapter 16: partial failures."""
 
-from __future__ import annotations
-
 from learnetcd.stepping.simulator.decisions import Campaign, SetTimer, Skew, Transfer
 from learnetcd_lessons.chapters.partial_failures.promotion_checks import (
     BUSY_SCENARIOS,

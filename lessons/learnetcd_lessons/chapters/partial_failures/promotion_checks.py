@@ -1,7 +1,5 @@
 """The check of the exercise `promote`, and the faults that its task allows."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from itertools import pairwise
 

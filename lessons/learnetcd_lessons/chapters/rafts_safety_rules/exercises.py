@@ -1,7 +1,5 @@
 """The exercises of chapter 8: Raft's safety rules."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing.replication import CommitHeldBack, EntriesRemoved
 from learnetcd_lessons.checks.exercise import (
     BreakIt,

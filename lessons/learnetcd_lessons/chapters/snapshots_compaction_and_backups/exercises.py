@@ -1,7 +1,5 @@
 """The exercises of chapter 12: log compaction, backups and restores."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The exercises of chapter 2: a member's components, and the path of a request."""
 
-from __future__ import annotations
-
 from types import ModuleType
 
 from learnetcd.stepping.session.session import Session

@@ -1,7 +1,5 @@
 """The exercises of chapter 22: the backend."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.decisions import CommitBackend
 from learnetcd_lessons.checks.exercise import (

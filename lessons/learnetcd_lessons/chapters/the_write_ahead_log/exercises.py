@@ -1,7 +1,5 @@
 """The exercises of chapter 6: the write-ahead log."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.util.text import join_with_and

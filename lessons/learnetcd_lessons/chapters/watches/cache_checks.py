@@ -1,7 +1,5 @@
 """The checks of the exercise `mirror`: what a cache must contain, and how it must get there."""
 
-from __future__ import annotations
-
 from itertools import pairwise
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

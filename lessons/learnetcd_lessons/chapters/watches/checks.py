@@ -1,7 +1,5 @@
 """The checks of chapter 11: what a run's watchers must have received or missed."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import WatchRequest
 from learnetcd.etcd.tracing import member_name

@@ -1,7 +1,5 @@
 """The exercises of chapter 11: watches."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.chapters.watches.cache_checks import (
     check_cache_matches_store,
     explain_watches,

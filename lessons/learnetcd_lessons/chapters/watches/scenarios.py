@@ -1,7 +1,5 @@
 """The other clients and the faults that the exercise `mirror` allows."""
 
-from __future__ import annotations
-
 from learnetcd.client.v3 import delete, put
 from learnetcd_lessons.chapters.watches.cache_checks import LAST_KEY, check_listed_at_the_start
 from learnetcd_lessons.checks.client_programs.faults import (

@@ -1,7 +1,5 @@
 """The check of the learner's Ready loop, which records the order of its calls."""
 
-from __future__ import annotations
-
 from types import ModuleType
 
 from learnetcd.student_code.ready_loop import Host, Ready

@@ -1,7 +1,5 @@
 """The exercises of chapter 24: the Ready loop, and what a slow applier delays."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.chapters.who_waits_for_whom.checks import check_handle_ready
 from learnetcd_lessons.checks.exercise import (
     Code,

@@ -1,7 +1,5 @@
 """The check of a client program: its exercise's fixed scenarios, and then its seeded faults."""
 
-from __future__ import annotations
-
 import inspect
 import re
 import threading
@@ -15,6 +13,7 @@ from typing import Any, TypeAlias
 from learnetcd.client.v3 import TxnResult
 from learnetcd.errors import RequestError, UserError
 from learnetcd.util.blame import last_line
+from learnetcd.util.signatures import signature
 from learnetcd_lessons.checks.client_programs.faults import RandomFaults, Schedule, shrink
 from learnetcd_lessons.checks.client_programs.requests import ME
 from learnetcd_lessons.checks.client_programs.watchdog import (
@@ -76,7 +75,7 @@ def sleep_note(exercise: ClientProgram, program: Program, source: bytes) -> str:
     """Return a line of advice, after a newline, if a program uses `time.sleep`. Else return ""."""
     if exercise.play or not re.search(rb"(?m)^[^#\n]*(time\.sleep\(|from time .*sleep)", source):
         return ""
-    client = next(iter(inspect.signature(program).parameters), "")
+    client = next(iter(signature(program).parameters), "")
     return f"\nUse `{client}.sleep` instead of `time.sleep`: the cluster's time is simulated."
 
 

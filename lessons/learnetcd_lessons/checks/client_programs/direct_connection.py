@@ -4,8 +4,6 @@ Each request goes to the leader, and runs the cluster until the response arrives
 in a scenario use this connection as it is. `connection` adds the faults for a learner's program.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from learnetcd.errors import RequestRejectedError

@@ -6,8 +6,6 @@ A `Fault` happens between two of the program's requests, and a `Timeout` happens
 *schedule* says when: `(("request 2", PAUSE), ("write 1", LOST_RESPONSE))`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """What a learner's client program has sent in a run, for the functions that check it."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import KeyRequest, Method, Request, V3MemberResponse
 from learnetcd.etcd.store_v3.transaction import is_read_only

@@ -1,7 +1,5 @@
 """The scenarios, and the part of the task, that several client exercises share."""
 
-from __future__ import annotations
-
 from learnetcd_lessons.checks.client_programs.faults import LOST_WRITE
 from learnetcd_lessons.checks.connection import MAX_REQUESTS, MAX_SLEEP_S, POLLING_REQUESTS
 from learnetcd_lessons.checks.exercise import ClientScenario

@@ -7,8 +7,6 @@ Left out: a bare `except:` around another handler, because Python removes a trac
 has raised. The check's time limit stops such a loop.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """The built-in chapters, which are found by listing the folder `chapters`."""
 
-from __future__ import annotations
-
 from functools import cache
 from importlib import import_module
 from importlib.resources import files

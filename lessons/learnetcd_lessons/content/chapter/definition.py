@@ -4,8 +4,6 @@ The chapter's number and title, and the order in which exercises are presented, 
 `lesson.md`. Released exercises and quizzes keep their numbers.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from importlib.resources import files

@@ -5,8 +5,6 @@ stored by its *ID*, such as 7.5. Files, certificates and results show its *label
 or in some chapters has a letter, as in 1.a. None of them ever changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.errors import UserError, did_you_mean

@@ -1,7 +1,5 @@
 """Blame a wrong argument of `save` or `send` on the line that passes it, not on a later symptom."""
 
-from __future__ import annotations
-
 from typing import Any
 from unittest.mock import patch
 

@@ -1,7 +1,5 @@
 """Grade a method, and report its lines as the student's file numbers them."""
 
-from __future__ import annotations
-
 import re
 import traceback
 import warnings

@@ -4,8 +4,6 @@ They never decide whether a method passes. Their leader appends no no-op, and se
 heartbeats, as etcd's does. The tiny edition's repeat the missing entries, which hides some harm.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from learnetcd.checks.raft_lab.cluster import Cluster

@@ -1,7 +1,5 @@
 """Test a method of `Raft` with the lab's tests, and film the first run that fails."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import count
 from pathlib import Path

@@ -21,7 +21,7 @@ from learnetcd.tiny_judge.wording import describe, describe_both, describe_outco
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.frames.v3_board import draw_store
 from learnetcd.tiny_stepper.frames.v3_clients import Cursor, Exchange
-from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, version_of
+from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, Lease, version_of
 from learnetcd.view_model.code import Call, CodeView, record, view_of
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
@@ -148,9 +148,8 @@ class _Picture:
             self.cursors = [Cursor("watcher", message.keys, start - 1)]
         if contents:
             history = tuple(map(version_of, contents.history))
-            self.store = Keyspace(
-                contents.revision, contents.compact_revision, history, contents.leases
-            )
+            leases = {id_: Lease(ttl_s) for id_, ttl_s in contents.leases.items()}
+            self.store = Keyspace(contents.revision, contents.compact_revision, history, leases)
         self.exchanges = []
         if isinstance(message, api.Request):
             self.exchanges = [Exchange("client", message, outcome.response, problem)]

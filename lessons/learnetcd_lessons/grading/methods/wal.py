@@ -1,7 +1,5 @@
 """Test `Wal.recover` on a file that is torn at every byte, and on one with each bit flipped."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Iterator
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Film a failed run so that it opens on the first call in which a student's method goes wrong."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from unittest.mock import patch

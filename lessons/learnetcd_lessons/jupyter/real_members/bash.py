@@ -11,8 +11,6 @@ Left out: a terminal device, so that a program reads even a password from its st
 job control, so that background jobs stay in the shell's process group.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import select

@@ -10,8 +10,6 @@ As in a terminal, a command goes on until bash considers it complete, so a loop,
 a here-document may have several lines.
 """
 
-from __future__ import annotations
-
 import subprocess
 import textwrap
 from collections.abc import Iterator

@@ -9,8 +9,6 @@ shell, so `members` starts it afterwards, with the same flags and variables.
 For programs such as `wget`, see `other_programs`.
 """
 
-from __future__ import annotations
-
 import inspect
 import os
 import shlex

@@ -4,8 +4,6 @@ Spare ports stand in for the chapters' 2379, 2380 and so on, as `launchers` desc
 notebooks can therefore run at once, beside another etcd on this machine.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import signal

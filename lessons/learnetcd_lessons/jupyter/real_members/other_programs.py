@@ -7,8 +7,6 @@ variables. Each program that a command names gets a link to `WRAPPER`, in a fold
 Left out: an address that a program reads from a file or stdin, or has built in.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Mapping, Sequence

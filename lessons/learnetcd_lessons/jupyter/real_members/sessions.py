@@ -5,8 +5,6 @@ Unless a cell directly follows the last one, it gets new members, on which the e
 first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.view_model.transcript_format import with_real_ids

@@ -4,8 +4,6 @@ All cells and all prompts of a session share one bash, so `m1$` sees a variable 
 A member itself always starts in the session's folder, so that it finds its data again after a `cd`.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import time

@@ -9,8 +9,6 @@ and it doesn't matter whether an address came from a flag, a variable, a file or
 It must therefore import only the standard library.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 import sys

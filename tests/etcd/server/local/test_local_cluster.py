@@ -23,8 +23,9 @@ from learnetcd.etcd.server.local.local_member import (
     local_members,
 )
 from learnetcd.etcd.server.options.configuration import read_settings
+from tests.support.openers import OPENER
 from tests.support.paths import ROOT
-from tests.support.processes import OPENER, free_port_range, free_ports
+from tests.support.processes import free_port_range, free_ports
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 LONG_TIMEOUT_FLAGS = (f"--timeout={TIMEOUT_S}s", f"--total-timeout={TIMEOUT_S}s")

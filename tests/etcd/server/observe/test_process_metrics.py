@@ -10,7 +10,8 @@ from urllib.request import Request
 import pytest
 
 from learnetcd.etcd.server.observe import process_metrics
-from tests.support.processes import OPENER, OURS, Process
+from tests.support.openers import OPENER
+from tests.support.processes import OURS, Process
 from tests.support.waiting import TIMEOUT_S
 
 

@@ -14,7 +14,8 @@ from learnetcd.etcd.server.observe.recording import MemberStart, Recorder
 from learnetcd.stepping.session.session import Session, StepSize
 from learnetcd.stepping.simulator.recording import Recording
 from tests.etcd.server.replay_helpers import assert_same_log, keys_of, replay_member
-from tests.support.processes import OPENER, OURS, Process, free_ports, serve, url_of
+from tests.support.openers import OPENER
+from tests.support.processes import OURS, Process, free_ports, serve, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 StartRecording = Callable[[str], Process]

@@ -18,7 +18,8 @@ from learnetcd.etcd.wire.rpcpb.kv import PutRequest, RequestOp, TxnRequest, TxnR
 from learnetcd.etcd.wire.rpcpb.lease import LeaseRevokeRequest, LeaseRevokeResponse
 from learnetcd.etcd.wire.rpcpb.lock import LockRequest, LockResponse, UnlockRequest, UnlockResponse
 from tests.etcd.server.v3.json_calls import PendingCall, call, grant, queue, wait_for_queue
-from tests.support.processes import OPENER, OURS, Process
+from tests.support.openers import OPENER
+from tests.support.processes import OURS, Process
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 

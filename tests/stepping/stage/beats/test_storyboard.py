@@ -1,7 +1,5 @@
 """A scene's captions, question and client names shape its beats, but never change its run."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from itertools import pairwise

@@ -4,8 +4,6 @@
 ●── x=1 ──✕      lost              ●╌╌ x=1 ╌╌✕      doomed          ○─── x=1 ──▶   late
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NamedTuple
 

@@ -6,8 +6,6 @@
 ╰────────┬─────────╯   ╰──── cut off ────╯   ╰───┬────╯
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from math import ceil
 

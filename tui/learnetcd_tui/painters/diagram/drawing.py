@@ -5,8 +5,6 @@ them in. The user's own run scrolls as they appear, and starts a clean *page* wi
 quiet cluster.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import groupby

@@ -1,7 +1,5 @@
 """Lanes: the column of each client and member, and the walls of a partition between them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop

@@ -6,8 +6,6 @@
 ●╌╌ x=2 ╌╌╌╌╌╌╌╌╌╌▷
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from itertools import groupby
 

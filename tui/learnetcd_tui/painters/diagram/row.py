@@ -1,7 +1,5 @@
 """Draws one row of the diagram."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import lru_cache
 from itertools import pairwise

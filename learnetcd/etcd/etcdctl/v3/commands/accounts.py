@@ -11,8 +11,6 @@ Source: etcd 3.4 etcdctl/ctlv3/command/user_command.go, role_command.go, auth_co
 printer_simple.go.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 

@@ -19,8 +19,6 @@ Source: etcd 3.4 etcdctl/ctlv3/command/check.go.
 Differs: `ctl` uses the same wording for passing and failing results, after PASS or FAIL.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import time

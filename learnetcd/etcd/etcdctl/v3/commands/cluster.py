@@ -9,8 +9,6 @@ An endpoint is healthy if it can serve a linearizable read, which requires a lea
 Source: etcd 3.4 etcdctl/ctlv3/command/ep_command.go, printer.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial

@@ -11,8 +11,6 @@ sending it.
 Source: etcd 3.4 etcdctl/ctlv3/command/put_command.go, get_command.go, del_command.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.etcd.etcdctl.call import Call

@@ -12,8 +12,6 @@ renewals before it expires.
 Source: etcd 3.4 etcdctl/ctlv3/command/lease_command.go; clientv3/lease.go.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from learnetcd.etcd.etcdctl.call import Call

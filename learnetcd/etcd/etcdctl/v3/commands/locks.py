@@ -15,8 +15,6 @@ clientv3/concurrency.
 Differs: `ctl` ends the lease with the command. etcdctl leaves it to expire.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 from collections.abc import Sequence

@@ -10,8 +10,6 @@ in this order.
 Source: etcd 3.4 etcdctl/ctlv3/command/compaction_command.go, defrag_command.go, alarm_command.go.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 
 from learnetcd.etcd.etcdctl.call import Call

@@ -13,8 +13,6 @@ caught up with the leader's. This keeps a new, empty member from counting toward
 Source: etcd 3.4 etcdctl/ctlv3/command/member_command.go, move_leader_command.go.
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.members import check_peer_url
 from learnetcd.etcd.etcdctl.v3.commands.cluster import list_members, selected_endpoints

@@ -15,8 +15,6 @@ Differs: a deletion of more keys than a transaction allows is split into several
 etcdctl exits with an error.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

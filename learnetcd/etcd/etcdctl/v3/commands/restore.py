@@ -17,8 +17,6 @@ watcher that resumes gets an error and rebuilds its cache. Kubernetes needs this
 Source: etcd 3.4 clientv3/snapshot/v3_snapshot.go.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.etcd.etcdctl import restore as v2_restore

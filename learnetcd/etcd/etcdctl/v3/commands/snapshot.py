@@ -9,8 +9,6 @@ Source: etcd 3.4 etcdctl/ctlv3/command/snapshot_command.go; clientv3/snapshot/v3
 Differs: `ctl` verifies the checksum when it saves a snapshot; etcdctl does so only on restore.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress

@@ -13,8 +13,6 @@ Source: etcd 3.4 etcdctl/ctlv3/command/txn_command.go, util.go.
 Differs: a string in single quotes counts as one word; etcdctl uses only its first word.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from dataclasses import replace

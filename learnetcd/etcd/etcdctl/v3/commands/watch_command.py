@@ -15,8 +15,6 @@ Source: etcd 3.4 etcdctl/ctlv3/command/watch_command.go; clientv3/watch.go.
 Left out: the interactive `progress` command, which requests the store's current revision.
 """
 
-from __future__ import annotations
-
 import shlex
 import sys
 from collections.abc import Iterator, Sequence

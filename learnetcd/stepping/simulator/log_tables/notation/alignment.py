@@ -4,8 +4,6 @@ S1  1  1  2
 S2  1     2        has no entry at index 2
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.simulator.log_tables.notation.rows import Row

@@ -1,7 +1,5 @@
 """Checks for rows that would silently become a member, or a log, that the user did not mean."""
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.simulator.log_tables.notation.entries import unclear_error

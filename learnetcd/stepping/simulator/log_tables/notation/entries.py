@@ -1,7 +1,5 @@
 """The entries of a table: `3`, `t3`, `x=1@3`, or an index and a term, as in `2.3`."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from decimal import Decimal

@@ -7,8 +7,6 @@ Groups are replaced before the text is split, because their commas and colons wo
 separate rows, names and entries. `entries` decides which of two plain numbers is the index.
 """
 
-from __future__ import annotations
-
 import re
 
 from learnetcd.stepping.simulator.log_tables.notation.entries import is_entry

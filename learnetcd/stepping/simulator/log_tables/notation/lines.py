@@ -3,8 +3,6 @@
 Spaces stay as they are, because they may align columns.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """The names of rows. Most tables count them in a *series*, such as S1, S2, S3 or (a), (b), (c)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

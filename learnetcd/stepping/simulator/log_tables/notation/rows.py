@@ -1,7 +1,5 @@
 """One line of a table, split into a name, the words after it, and any remark that it is down."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 

@@ -5,8 +5,6 @@ below S1 to S5. Words count only where the structure is the same, as for `leader
 `index 1 2 3`. A name with a colon and entries is a member.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ m2 appends entry 9 ...     m1 accepts it, m3 accepts it, all save it, m2 gets an
 m2 commits entry 9 ...     m1 and m3 learn that, all apply it
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import lru_cache

@@ -4,8 +4,6 @@ A message is drawn when its receiver reports it, so an etcd, which reports none,
 Heartbeats are left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.tracing import member_name

@@ -1,7 +1,5 @@
 """Attached servers as a run of beats. Nothing is animated, because the servers do not wait."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from dataclasses import replace
 from functools import lru_cache

@@ -15,8 +15,6 @@ if the repair depends on it.
 A mistake that the reader has *undone* is judged on the run that they abandoned.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """What came of a command that did not help, judged by the states before and after it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

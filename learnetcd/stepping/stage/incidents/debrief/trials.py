@@ -3,8 +3,6 @@
 A trial branches off a private copy of the run, so the reader's own history is not changed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from functools import cached_property
 

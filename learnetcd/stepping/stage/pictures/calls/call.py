@@ -3,8 +3,6 @@
 Time is counted in steps, which also order the events of one millisecond.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A column holds some requests, then at most one point, and then some responses. T
 share a column exactly if their calls overlap in time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from learnetcd.stepping.stage.pictures.calls.call import ClientCall

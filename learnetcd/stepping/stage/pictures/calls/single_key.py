@@ -8,8 +8,6 @@ The picture sees only the latest requests, so it cannot rebuild the store as `v3
 does. It marks any other request as not checked.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind

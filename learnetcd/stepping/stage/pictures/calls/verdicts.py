@@ -6,8 +6,6 @@ and check again. Where the clients' view allows several orders of the writes, th
 A write is *open* if it has no response, so that it may take effect at any later time, or never.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import accumulate

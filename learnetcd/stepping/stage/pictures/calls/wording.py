@@ -1,7 +1,5 @@
 """The text of the picture `history`: on bars, on cards and in captions."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.request import Method, ReadKind
 from learnetcd.etcd.wire.rpcpb.kv import TxnRequest

@@ -3,8 +3,6 @@
 This module says what is on the board, and `member_map` where it goes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """What each of a member's five parts holds: requests, keys, or entries."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.member import Member

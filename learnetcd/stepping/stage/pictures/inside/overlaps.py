@@ -4,8 +4,6 @@ Each client has a card, and the HTTP server lists what each request waits for. T
 committed but not applied are on the wire to the store, and whatever holds them up is on the store.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.stepping.session.stale_reads import missed_change

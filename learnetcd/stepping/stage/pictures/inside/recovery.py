@@ -1,7 +1,5 @@
 """A recovery on the map of a member: the same wires as for a request, from the disk upward."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from itertools import pairwise
 

@@ -4,8 +4,6 @@ Inside then goes by beat instead of by box. `overlaps` puts all of them on the m
 the route of the one that the caption is about, and `waiting_captions` words the beat.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.etcd.tracing import replication

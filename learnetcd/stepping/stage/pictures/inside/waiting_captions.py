@@ -1,7 +1,5 @@
 """The captions of overlapping requests: who has a response now, or waits for something new."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import ApplyCommitted, FinishBackendCommit

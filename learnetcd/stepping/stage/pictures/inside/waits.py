@@ -7,8 +7,6 @@
 Everything is read from the member's state, and needs no replay.
 """
 
-from __future__ import annotations
-
 from functools import cached_property
 from typing import NamedTuple
 

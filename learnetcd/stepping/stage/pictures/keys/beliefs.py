@@ -4,8 +4,6 @@ A client knows only its own responses and events. Everything here compares those
 no author has to say that a client is wrong.
 """
 
-from __future__ import annotations
-
 import re
 from itertools import pairwise
 

@@ -7,8 +7,6 @@ and a beat in which only Raft was busy gets the last resort:
     Time passes, and no key changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from learnetcd.etcd.tracing.v3 import LeaseEnded

@@ -7,8 +7,6 @@ A card has room for one topic. Each function in `TOPICS` describes one, or retur
 does not apply, and the first that applies gets the card. `beliefs` works out the facts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from operator import itemgetter

@@ -5,8 +5,6 @@ or a program that names its clients uses unnamed requests for the background, wh
 What the user sends with a key, a click or a typed line belongs to "You".
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

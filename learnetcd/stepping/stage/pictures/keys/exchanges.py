@@ -1,7 +1,5 @@
 """Exchanges: what a client asked and what it was told, in the same terms for both APIs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Literal

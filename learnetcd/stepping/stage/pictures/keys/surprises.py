@@ -1,7 +1,5 @@
 """Writes that did not go as a program's client believes. They stay marked on the client's row."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Timers: the time left on a lease or a v2 key, which only the leader's clock decides."""
 
-from __future__ import annotations
-
 from math import ceil
 
 from learnetcd.etcd.store_v3.lease_clock import SECOND_NS

@@ -5,8 +5,6 @@ then put web=oak+ash
 else get web
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import islice
 

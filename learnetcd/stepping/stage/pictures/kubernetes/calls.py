@@ -5,8 +5,6 @@ real one, only writes can be attributed, by the `managedFields` of the value. A 
 client sends straight to etcd, such as a typed `etcdctl get`, is a call of its own.
 """
 
-from __future__ import annotations
-
 from dataclasses import field
 from typing import NamedTuple
 

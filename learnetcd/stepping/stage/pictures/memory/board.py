@@ -19,8 +19,6 @@ of on the disk, and no record has a color, which would suggest that it says whet
 Left out: the term and the vote, which the WAL also holds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 
 from learnetcd.stepping.simulator import world_queries

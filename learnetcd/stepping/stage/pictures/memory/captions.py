@@ -1,7 +1,5 @@
 """The computed captions of the disk picture."""
 
-from __future__ import annotations
-
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.simulator.decisions import CommitBackend, Crash
 from learnetcd.stepping.stage.captions.phrases import Caption, say

@@ -6,8 +6,6 @@
 Each has a tile for each entry, so that an entry that was skipped or applied twice shows.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.member import Member

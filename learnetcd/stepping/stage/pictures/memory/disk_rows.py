@@ -6,8 +6,6 @@
 Only the records before the line are safe. Dashed ones are obsolete, or were lost in a crash.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.raft.entry import Snapshot

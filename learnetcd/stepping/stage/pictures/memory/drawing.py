@@ -7,8 +7,6 @@ A column is a log index from `first` to `last`. They are chosen before any row i
 the same throughout a recovery, so that no tile moves while the reader follows it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 from math import inf

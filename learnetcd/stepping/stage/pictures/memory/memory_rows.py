@@ -6,8 +6,6 @@
 After a crash, they keep their tiles, dashed, so that the reader sees what the member has lost.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.member import Member

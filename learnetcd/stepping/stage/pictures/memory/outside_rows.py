@@ -6,8 +6,6 @@
 Each shows what its party has been told, and is red if the member's disk no longer bears that out.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from learnetcd.etcd.member.member import Member

@@ -10,8 +10,6 @@ transfer   leader -> log        If the leader has discarded the entries. A follo
 install    snapshot -> store    never crashed can need these two as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import pairwise

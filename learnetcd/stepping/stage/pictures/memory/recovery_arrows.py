@@ -1,7 +1,5 @@
 """The arrows that the boxes of a recovery add to Memory."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ S2 reads its WAL: term 1, its vote for S1, and entry 5.         the caption
 S2 applies an entry only once it knows that it is committed.    the aside
 """
 
-from __future__ import annotations
-
 from learnetcd.etcd.member.member import Member
 from learnetcd.etcd.tracing import elections, member_name, replication, storage
 from learnetcd.stepping.session.ground_truth import GroundTruth

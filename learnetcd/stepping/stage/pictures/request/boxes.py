@@ -1,7 +1,5 @@
 """A beat of Inside, cut off after one box, which is lit and has its data."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A path is an immutable list of stages, from which its tiles, arrows and caption 
 `request_trace` finds the stages, with the help of the queries at the end of this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import NamedTuple

@@ -10,8 +10,6 @@ They are the tiles of Inside. Finding the step of each takes a replay, so that i
 done only when a page or the walk through the boxes asks for it.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

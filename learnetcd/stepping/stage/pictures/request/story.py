@@ -7,8 +7,6 @@
 Each term is explained at the first box that needs it. At 80 columns, each text fits on one line.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request

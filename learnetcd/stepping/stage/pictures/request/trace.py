@@ -4,8 +4,6 @@ A linearizable read passes through Raft but not the WAL, and a local read throug
 function below takes the path so far, and returns a longer one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import replace
 

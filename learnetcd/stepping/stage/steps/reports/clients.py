@@ -1,7 +1,5 @@
 """Reports of what clients send and receive."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from learnetcd.stepping.labels.requests import short_request_label, with_locality

@@ -1,7 +1,5 @@
 """Reports of what changes inside a member."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from learnetcd.etcd.raft.entry import Entry

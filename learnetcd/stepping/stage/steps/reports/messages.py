@@ -1,7 +1,5 @@
 """Reports of the messages between members."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from learnetcd.etcd.raft import messages as raft

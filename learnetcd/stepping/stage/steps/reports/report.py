@@ -1,7 +1,5 @@
 """The report of one step, to which its occurrences are added in order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from learnetcd.stepping.stage.steps.spans import Span

@@ -1,7 +1,5 @@
 """The occurrences of a span, step by step."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from learnetcd.etcd.tracing.storage import EntryApplied

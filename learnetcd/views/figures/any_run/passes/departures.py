@@ -13,8 +13,6 @@ In this module, `sent` and `end` are a message's departure and its arrival or lo
 the simulator's, which orders them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from itertools import takewhile

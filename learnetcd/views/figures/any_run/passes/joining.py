@@ -7,8 +7,6 @@ Only a *cause* or an *outcome* keeps its caption. The beats between them join th
 lead to, or else the step before them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import takewhile, zip_longest

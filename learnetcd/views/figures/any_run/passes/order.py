@@ -1,7 +1,5 @@
 """Applies the passes, each of which sees only what those before it have left."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from itertools import permutations

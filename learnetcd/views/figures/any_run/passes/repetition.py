@@ -13,8 +13,6 @@ those drafts yields a *fold*, if it has enough repeats or a `SKIMMED` draft (see
 A *position* (or `at`) is an index into the drafts, and an *index* is one into the Raft log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from itertools import accumulate, groupby

@@ -7,8 +7,6 @@
 A player shows both in the member's card. A figure has cards only at its start and at its end.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

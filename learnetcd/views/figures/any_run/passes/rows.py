@@ -9,8 +9,6 @@ of the occurrences that matter (see `story`), and a mark has the ID of its occur
     any other                    those of the story, and lost heartbeats that explain a timeout
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from operator import attrgetter
 

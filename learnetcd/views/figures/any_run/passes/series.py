@@ -6,8 +6,6 @@
 A slow follower also copies the writes of a fold long after its summary. Those rows go as well.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Sequence
 from itertools import groupby
 

@@ -9,8 +9,6 @@ it decides a vote or the fate of an earlier term's write, or if something else d
     left out    the heartbeats, and S3's ack, which came too late to count
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Iterator, Sequence
 
 from learnetcd.view_model.layout.diagram.causes import with_causes

@@ -7,8 +7,6 @@
 its middle becomes one more fold, whose summary only says that it is left out.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

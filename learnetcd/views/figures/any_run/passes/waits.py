@@ -7,8 +7,6 @@ A row is added wherever enough time passes between two that are drawn, and marks
 row then do. Finally, rows that belong to the previous caption move up to it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import deque
 from collections.abc import Collection, Iterator, Sequence

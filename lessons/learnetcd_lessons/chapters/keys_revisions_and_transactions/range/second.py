@@ -4,7 +4,7 @@ from learnetcd.tiny.v3.api import COMPACTED, FUTURE_REVISION, Range, RequestErro
 from learnetcd.tiny.v3.store import Store
 
 
-def range(self: "Store", request: Range) -> Result:
+def range(self: Store, request: Range) -> Result:
     """Rebuild the store of that revision."""
     versions = [event.kv for event in self.history if event.kv.key in request.keys]
     if request.revision:

@@ -4,7 +4,7 @@ from learnetcd.tiny.v3.api import RequestError, Response, Txn
 from learnetcd.tiny.v3.store import Store
 
 
-def txn(self: "Store", request: Txn) -> Response:
+def txn(self: Store, request: Txn) -> Response:
     """Perform a branch, and go back to the copy if that fails."""
     has_failed = any(not self.holds(each) for each in request.compares)
     before = list(self.history)

@@ -3,7 +3,7 @@
 from learnetcd.tiny.raft import HardState, Raft, RequestVote, RequestVoteReply
 
 
-def handle_vote_request(self: "Raft", candidate: str, request: RequestVote) -> None:
+def handle_vote_request(self: Raft, candidate: str, request: RequestVote) -> None:
     """Look for a reason to deny the vote."""
     if request.last_term == self.log.last.term:
         is_behind = request.last_index < self.log.last.index

@@ -4,7 +4,7 @@ from learnetcd.tiny.v3.api import Delete, Keys, Range, Revoke, only
 from learnetcd.tiny.v3.store import Store
 
 
-def revoke(self: "Store", request: Revoke) -> None:
+def revoke(self: Store, request: Revoke) -> None:
     """Delete the lease's keys one by one, all in the next revision."""
     renewals = self.find_lease(request.id).renewals
     if request.renewals is None or renewals <= request.renewals:

@@ -2,7 +2,7 @@ from learnetcd.tiny.v3.api import Event, Keys, KeyValue, Range, Revoke
 from learnetcd.tiny.v3.store import Store
 
 
-def revoke(self: "Store", request: Revoke) -> None:
+def revoke(self: Store, request: Revoke) -> None:
     """End a lease, and delete its keys in one revision."""
     lease = self.find_lease(request.id)
     leased = {event.kv.key: event.kv for event in self.history if event.kv.lease == lease.id}

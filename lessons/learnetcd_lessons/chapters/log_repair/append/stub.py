@@ -1,7 +1,7 @@
 from learnetcd.tiny.raft import AppendEntries, AppendEntriesReply, Raft
 
 
-def handle_append(self: "Raft", request: AppendEntries) -> None:
+def handle_append(self: Raft, request: AppendEntries) -> None:
     """Store the leader's entries, and reply."""
     index = request.previous_index
     if index < self.commit_index:  # committed entries always match, so ask for what follows them

@@ -3,7 +3,7 @@
 from learnetcd.tiny.raft import Raft
 
 
-def advance_commit(self: "Raft") -> None:
+def advance_commit(self: Raft) -> None:
     """Commit what is safe to commit, and tell the followers."""
     for entry in reversed(self.log.after(self.commit_index)):
         replicas = 1 + sum(match >= entry.index for match in self.match_index.values())

@@ -3,7 +3,7 @@
 from learnetcd.tiny.raft import Log, Snapshot
 
 
-def compact(self: "Log", snapshot: Snapshot) -> None:
+def compact(self: Log, snapshot: Snapshot) -> None:
     """Make the log start from a snapshot."""
     self.snapshot = snapshot
     while self.entries:

@@ -4,7 +4,7 @@ from learnetcd.tiny.v3.api import COMPACTED, FUTURE_REVISION, RequestError
 from learnetcd.tiny.v3.store import Store
 
 
-def compact(self: "Store", revision: int) -> None:
+def compact(self: Store, revision: int) -> None:
     """Filter the history."""
     if not self.compact_revision < revision <= self.revision:
         raise RequestError(FUTURE_REVISION if revision > self.revision else COMPACTED)

@@ -4,7 +4,7 @@ from learnetcd.tiny.v3.api import COMPACTED, Event, RequestError
 from learnetcd.tiny.v3.watch import Watcher
 
 
-def poll(self: "Watcher") -> list[Event]:
+def poll(self: Watcher) -> list[Event]:
     """Catch up with the store."""
     if self.next_revision < self.store.compact_revision:
         raise RequestError(COMPACTED)

@@ -1,5 +1,5 @@
 # gets: only half of the members
-def advance_commit(self: "Raft") -> None:
+def advance_commit(self: Raft) -> None:
     stored = sorted([self.log.last.index, *self.match_index.values()], reverse=True)
     index = stored[(len(stored) - 1) // 2]
     if index > self.commit_index:

@@ -1,5 +1,5 @@
 # gets: does not tell
-def advance_commit(self: "Raft") -> None:
+def advance_commit(self: Raft) -> None:
     stored = sorted([self.log.last.index, *self.match_index.values()], reverse=True)
     index = stored[self.quorum - 1]
     if index > self.commit_index:
