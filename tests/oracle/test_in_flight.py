@@ -34,21 +34,30 @@ def cluster(request, tmp_path_factory):
         shutil.rmtree(folder)
 
 
-def test_write_lost_with_its_leader_times_out_like_etcd(cluster):
-    """The leader is frozen, so the proposal goes nowhere; the others elect another one."""
+def response_despite_frozen_leader(cluster, method, target, body=None):
+    """Send a request to a follower that has not yet noticed; the others elect another leader."""
     leader = cluster.wait_for_leader()
     follower = next(number for number in cluster.numbers if number != leader)
-    has_timed_out = elapsed(REQUEST_TIMEOUT_S - 0.5)
     (election := cluster.short_timers()).start(ELECTION_S / 5)
     cluster.processes[leader].send_signal(signal.SIGSTOP)
-    with pending_request(cluster, follower, "PUT", "/v2/keys/x?value=1") as write:
+    with pending_request(cluster, follower, method, target, body) as write:
         election.clear()
-        response = write.response("PUT", TIMEOUT_S)
+        response = write.response(method, TIMEOUT_S)
     cluster.processes[leader].send_signal(signal.SIGCONT)
+    return response
+
+
+def test_write_lost_with_its_leader_times_out_like_etcd(cluster):
+    has_timed_out = elapsed(REQUEST_TIMEOUT_S - 0.5)
+    response = response_despite_frozen_leader(cluster, "POST", "/v3/kv/put", b'{"key": "eA=="}')
     assert has_timed_out(), response
-    body = json.loads(response.body)
-    assert (response.status, body["errorCode"]) == (500, 300)
-    assert body["cause"] in {TIMED_OUT, LEADER_FAILED}
+    assert json.loads(response.body)["message"] in {TIMED_OUT, LEADER_FAILED}
+
+
+def test_a_v2_write_that_the_frozen_leader_never_got_goes_to_the_next_one(cluster):
+    """A follower first asks its leader whether authentication is on, so it has proposed nothing."""
+    response = response_despite_frozen_leader(cluster, "PUT", "/v2/keys/y?value=1&prevExist=false")
+    assert response.status == 201, response
 
 
 def test_a_write_without_a_leader_waits_for_the_next_one(cluster):
@@ -65,10 +74,10 @@ def test_a_write_without_a_leader_waits_for_the_next_one(cluster):
     cluster.start(second).wait_until_serving()
 
 
-def pending_request(cluster, number, method, target):
+def pending_request(cluster, number, method, target, body=None):
     """A connection on which a member has read a request."""
     connection = Connection(cluster.processes[number].port)
-    connection.send_request(method, target, [], None)
+    connection.send_request(method, target, [], body)
     cluster.processes[number].wait_until_idle()
     return closing(connection)
 
