@@ -135,7 +135,7 @@ def tutorial_cell(cell: dict[str, Any]) -> dict[str, Any]:
 def _with_outputs(cell: dict[str, Any], blocks: list[str]) -> dict[str, Any]:
     """Return a Markdown cell with these blocks, followed by a code cell's outputs."""
     for output in cell["outputs"]:
-        text = output["data"]["text/plain"] or ""  # an empty list of lines is not joined
+        text = output["data"]["text/plain"]
         if svg := output["data"].get("image/svg+xml"):
             blocks.append(Plot(Figure(svg, text)).html)
         else:

@@ -18,6 +18,8 @@ class CellFilm(NamedTuple):
 
     script: dict[str, Any]
     svg: str
+    caption: str
+    """That of the step in the still."""
 
 
 def film_of(title: str, beats: Sequence[Beat], opening: int = -1) -> CellFilm:
@@ -25,7 +27,7 @@ def film_of(title: str, beats: Sequence[Beat], opening: int = -1) -> CellFilm:
     number = opening % len(beats)
     script = build_film_script(title, list(beats))
     script["poster"] = {"number": number, "beat": script["beats"][number]}
-    return CellFilm(script, str(captioned_frame(beats[number], WIDE)))
+    return CellFilm(script, str(captioned_frame(beats[number], WIDE)), beats[number].caption)
 
 
 def film_so_far(run: Beats) -> CellFilm:

@@ -46,7 +46,8 @@ class Output:
         parts = [self.printed.rstrip()]
         if self.value is not None:
             value_text = getattr(self.value, "text", repr(self.value))  # a figure describes itself
-            parts.append(value_text.rstrip())
+            if not (self.script and value_text in self.printed):  # a story has told its still
+                parts.append(value_text.rstrip())
         return "\n".join(part for part in parts if part)
 
 
@@ -85,7 +86,7 @@ def run_cell(cell: Cell, namespace: dict[str, object]) -> Output:
         film = RunBridge(cast("TinyCluster", output.value)._run).film()
         return _with_film(output.printed, film, repr(output.value))
     if own_film := getattr(output.value, "film", None):  # its text tells the whole run
-        return _with_film(output.text, own_film, description="")
+        return _with_film(output.text, own_film, own_film.caption)
     return output
 
 
