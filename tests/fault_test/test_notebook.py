@@ -41,7 +41,10 @@ def test_the_runs_end_as_the_text_says(program):
     print(*(output.text for output in outputs), sep="\n")
     assert outputs[0].text.count("yours") == len(my_etcd.methods())
     own, naive_voter, no_fsync = (output.value for output in outputs if output.value)
-    assert [own.verdict, naive_voter.verdict, no_fsync.verdict] == ["Passed", "Failed", "Passed"]
+    assert own.verdict == no_fsync.verdict == "Passed"
+    # Two leaders of one term can damage a log so that no client gets a response, right or wrong.
+    may_stall = naive_voter.history.shared_terms()
+    assert naive_voter.verdict in (("Failed", "Stalled") if may_stall else ("Failed",))
     assert sum("✗ Compare-and-swap is atomic" in output.printed for output in outputs) == 1
     assert (program / PASSED_FILE).exists()
     assert own.history.ok("watch")

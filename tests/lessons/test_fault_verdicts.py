@@ -82,3 +82,13 @@ def test_a_stall_names_its_likely_cause(operations, changes, expected):
     text = explain_stall(history, 65, Path("my_etcd"))
     assert re.search(expected, text)
     assert ("busy" in text) == ("busy" in expected)
+
+
+def test_a_stall_after_two_leaders_of_one_term_names_them_and_not_the_computer():
+    leaders = [
+        Change(1, "m3", "leader", 2),
+        *(Change(2, name, "leader", 3) for name in MEMBERS[:2]),
+    ]
+    text = explain_stall(History([TIMEOUT], leaders), 65, Path("my_etcd"))
+    assert "Term 3 had more than one leader: m1 and m2." in text
+    assert "busy" not in text

@@ -103,6 +103,13 @@ class History:
         """Those of them that succeeded."""
         return [each for each in self.ended(kind, *members, since=since) if each.ok]
 
+    def shared_terms(self) -> dict[int, list[str]]:
+        """The terms that had more than one leader, each with those members."""
+        leaders: dict[int, list[str]] = {}
+        for change in self.changes_of("leader"):
+            leaders.setdefault(change.term, []).append(change.member)
+        return {term: members for term, members in leaders.items() if len(set(members)) > 1}
+
     def changes_of(self, kind: str, *members: str, since: float = 0) -> list[Change]:
         """The changes of one kind, selected in the same way."""
         return [

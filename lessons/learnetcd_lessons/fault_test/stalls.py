@@ -5,7 +5,7 @@ from http import HTTPStatus
 from pathlib import Path
 from typing import get_args
 
-from learnetcd.util.text import count
+from learnetcd.util.text import count, join_with_and
 from learnetcd_lessons.fault_test.history import MEMBERS, History, Kind, Operation
 
 RECENT_S = 30
@@ -63,6 +63,9 @@ def _describe_failure(history: History, failure: Operation) -> str:
 
 def _advice(history: History, failures: list[Operation], since: float, program: Path) -> str:
     search = f"To search for a bug, run: learnetcd check tiny {shlex.quote(str(program))}"
+    if shared := history.shared_terms():
+        term, leaders = min(shared.items())
+        return f"Term {term} had more than one leader: {join_with_and(leaders)}. {search}"
     if any(each.status and each.status < HTTPStatus.INTERNAL_SERVER_ERROR for each in failures):
         return "Check what your clients send, and the code that rejects it."
     if not any(each.ok and each.start >= since for each in history.operations):
