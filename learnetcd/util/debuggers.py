@@ -32,8 +32,7 @@ class Console(NamedTuple):
     @property
     def is_enabled(self) -> bool:
         """Whether it traces this thread. Python disables a debugger that raises an exception."""
-        monitoring = getattr(sys, "monitoring", None)
-        return bool(sys.gettrace() or (monitoring and monitoring.get_tool(monitoring.DEBUGGER_ID)))
+        return bool(sys.gettrace() or sys.monitoring.get_tool(sys.monitoring.DEBUGGER_ID))
 
     def skip(self, modules: Iterable[str]) -> None:
         """Step over the modules that match these patterns."""

@@ -21,17 +21,20 @@ from typing import TYPE_CHECKING
 
 __all__ = ["fast_dataclass"]
 
+
+def _unguarded_dataclass(
+    *, frozen: bool = False, eq: bool = True, **options: bool
+) -> Callable[[type], type]:
+    """Like `dataclass`, except that `frozen` only makes the instances hashable."""
+
+    def decorate(cls: type) -> type:
+        needs_hash = frozen and eq and vars(cls).get("__hash__") is None
+        return dataclass(cls, eq=eq, unsafe_hash=needs_hash, **options)
+
+    return decorate
+
+
 if TYPE_CHECKING or sys.flags.dev_mode:
     from dataclasses import dataclass as fast_dataclass
 else:
-
-    def fast_dataclass(
-        *, frozen: bool = False, eq: bool = True, **options: bool
-    ) -> Callable[[type], type]:
-        """Like `dataclass`, except that `frozen` only makes the instances hashable."""
-
-        def decorate(cls: type) -> type:
-            needs_hash = frozen and eq and vars(cls).get("__hash__") is None
-            return dataclass(cls, eq=eq, unsafe_hash=needs_hash, **options)
-
-        return decorate
+    fast_dataclass = _unguarded_dataclass

@@ -351,6 +351,12 @@ def test_an_earlier_releases_stub_is_unchanged_too(tmp_path: Path):
     assert "is unchanged" in grade(tmp_path, "19.1").sentence
 
 
+def test_an_earlier_releases_cell_is_unchanged_too():
+    cell = folder.initial_cell("3.6")
+    assert folder.is_initial_cell("3.6", cell.replace("self: Raft", 'self: "Raft"'))
+    assert not folder.is_initial_cell("3.6", cell.replace("True", "False"))
+
+
 def test_a_wrong_answer_that_no_listed_belief_explains_gets_no_headline():
     quiz = chapter_by_number(10).quiz("atomic_revision")
     _, one_for_each_key, one_for_each_entry = quiz.options

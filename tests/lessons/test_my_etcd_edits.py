@@ -200,7 +200,7 @@ def test_an_edited_helper_stays_until_the_student_deletes_it(raft, tmp_path):
     edit(raft, "return 11", "return 12")
     assert "edited `f_3`" in my_etcd.add(tmp_path, VOTE, written(SHAPES[3], VOTE, 13))
     assert result_of(raft, VOTE) == 12
-    edit(raft, 'def f_3(raft: "Raft"): return 12', "")
+    edit(raft, "def f_3(raft: Raft): return 12", "")
     my_etcd.build(tmp_path, {})
     assert result_of(raft, VOTE) == 13
 

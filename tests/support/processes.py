@@ -44,8 +44,6 @@ PATIENT_V3 = (f"--dial-timeout={TIMEOUT_S}s", f"--command-timeout={TIMEOUT_S}s")
 FAST_PASSWORDS = "--bcrypt-cost=4"
 """At the default cost, a busy machine hashes for longer than a request may take."""
 
-# A proxy in the environment can't reach our loopback.
-
 
 @dataclass(frozen=True)
 class ServerResponse:

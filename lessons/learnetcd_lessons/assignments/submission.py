@@ -39,6 +39,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.chapter.programs import BUGGY_FOLDER, OWN_FOLDER
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, RECORDING_SUFFIX
+from learnetcd_lessons.old_files.released_stubs import was_released
 
 MAX_LISTED_PATHS = 3
 CHECK_COMMAND = re.compile(r"^# .*learnetcd lesson check (\w+)(\.\w+)?", re.MULTILINE)
@@ -267,6 +268,8 @@ def is_edited(id_: str, text: str) -> bool:
     """Whether a file has more than it had in the handout."""
     if handout.is_sheet(id_):
         return any(answer.strip() for _, answer in answer_sheet.answer_lines(text))
+    if was_released(id_, text.encode()):
+        return False
     comments = re.compile(r'""".*?"""|#[^\n]*', re.DOTALL)
     stubs = folder.stub_versions(folder.stub(*exercise_by_id(id_)))
     words = comments.sub("", text).split()

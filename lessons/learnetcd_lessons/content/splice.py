@@ -183,13 +183,20 @@ def _needed_on_import(file: SourceFile, statement: ast.stmt) -> set[str]:
     """Return the globals that must be defined above a statement."""
     defined = file.globals
     if isinstance(statement, Function | ast.ClassDef):
-        heading = [each for each in ast.iter_child_nodes(statement) if each not in statement.body]
-        nodes = [node for each in heading for node in ast.walk(each)]
+        nodes = [node for each in _evaluated_heading(statement) for node in ast.walk(each)]
         return {node.id for node in nodes if isinstance(node, ast.Name)} & defined.keys()
     names = list(used_names(statement) & defined.keys())
     for name in names:  # the list grows, because the statement may call what it uses
         names += (used_names(defined[name]) & defined.keys()) - set(names)
     return set(names)
+
+
+def _evaluated_heading(statement: Function | ast.ClassDef) -> list[ast.AST]:
+    """What Python evaluates to make a definition, which leaves out its annotations."""
+    if isinstance(statement, ast.ClassDef):
+        return [*statement.decorator_list, *statement.bases, *statement.keywords]
+    arguments = statement.args
+    return [*statement.decorator_list, *arguments.defaults, *filter(None, arguments.kw_defaults)]
 
 
 def _check_order(file: SourceFile, definition: Definition) -> None:

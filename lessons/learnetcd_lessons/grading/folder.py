@@ -283,6 +283,17 @@ def is_untouched(folder: Path, id_: str) -> bool:
     return any(path.read_bytes() == text.encode() for text in stub_versions(initial_text(id_)))
 
 
+def initial_cell(id_: str) -> str:
+    """The code that an exercise's cell has in a new notebook."""
+    return strip_task_comment(stub(*exercise_by_id(id_))).strip()
+
+
+def is_initial_cell(id_: str, cell: str) -> bool:
+    """Whether an exercise's cell is as this or an earlier release handed it out."""
+    code = cell.strip()
+    return code == initial_cell(id_) or was_released(id_, code.encode())
+
+
 def stub_versions(text: str) -> tuple[str, str]:
     """Return a stub as it is now, and as it is in the folders of earlier versions."""
     return text, text.replace("; engine 2", "")

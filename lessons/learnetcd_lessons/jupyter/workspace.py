@@ -20,7 +20,6 @@ from learnetcd.errors import UserError
 from learnetcd.util.text import read_text, user_path
 from learnetcd_lessons.checks.breakpoints import has_breakpoint
 from learnetcd_lessons.checks.verdict import ExerciseResult
-from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import answer_sheet, folder
 from learnetcd_lessons.grading.progress import Progress
 
@@ -134,7 +133,7 @@ def save_and_grade(
     path = folder.path_of(lessons_dir, id_)
     progress = Progress.read(lessons_dir)
     last_save = _LastSave(*progress.cells[id_]) if id_ in progress.cells else _LastSave()
-    is_stub = _is_stub(id_, cell)
+    is_stub = folder.is_initial_cell(id_, cell)
 
     if folder.is_untouched(lessons_dir, id_):
         contents = folder.initial_text(id_) if is_stub else text
@@ -165,13 +164,6 @@ def save_and_grade(
         if is_saved:
             progress.cells[id_] = saved
     return verdict, note
-
-
-def _is_stub(id_: str, cell: str) -> bool:
-    """Whether an exercise's cell is still as it was handed out."""
-    chapter, exercise = exercise_by_id(id_)
-    stub = folder.strip_task_comment(folder.stub(chapter, exercise))
-    return cell.strip() == stub.strip()
 
 
 def _was_being_debugged(path: Path, last_save: _LastSave) -> bool:

@@ -11,7 +11,7 @@ FINGERPRINTS_FILE = Path(__file__).with_suffix(".txt")
 
 
 def was_released(id_: str, contents: bytes) -> bool:
-    """Whether a release handed out exactly this file for an exercise."""
+    """Whether a release handed out exactly this file, or this cell, for an exercise."""
     return fingerprint(id_, contents) in known_fingerprints()
 
 
