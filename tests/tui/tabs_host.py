@@ -44,10 +44,10 @@ class Host(TerminalApp):
     def action_enter_pane(self):
         self.pane.focus_content()
 
-    def on_details_pane_selected(self, event):
+    def on_row_selected(self, event):
         controller = self.subject.controller
         controller.select(event.target)
         self.pane.show(subject_of(controller))
 
-    def on_details_pane_activated(self, event):
+    def on_row_activated(self, event):
         self.activated.append(event.target)
