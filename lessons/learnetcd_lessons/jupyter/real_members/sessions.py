@@ -5,6 +5,7 @@ Unless a cell directly follows the last one, it gets new members, on which the e
 first.
 """
 
+import re
 from collections.abc import Iterator, Sequence
 
 from learnetcd.view_model.transcript_format import with_real_ids
@@ -54,6 +55,7 @@ class Sessions:
     def with_documented_ids(self, text: str) -> str:
         """Replace the IDs that the current members have printed by those in the chapter."""
         assert self._shell is not None, "the members have been started"
+        text = re.sub(r"Member +(?=[0-9a-f])", "Member ", text)  # etcdctl pads a shorter ID
         return with_real_ids(text, {real: shown for shown, real in self._shell.ids.items()})
 
     def close(self) -> None:
