@@ -40,8 +40,18 @@ BUNDLE = "learnetcd.bundle"
 """The same files for the pages, in a format that a browser unpacks much faster."""
 WORKER_SCRIPTS = ("worker.js", "snapshot.js")
 PACKAGES = ("learnetcd", "learnetcd_tui", "learnetcd_lessons", "learnetcd_book")
-OMITTED_FOLDERS = ("__pycache__", "outputs", "previews", "theme")
-"""The site already has the outputs of the chapters' cells, and the files of its own theme."""
+OMITTED_FOLDERS = (
+    "__pycache__",
+    # The site already has the outputs of the chapters' cells, and the files of its own theme.
+    "outputs",
+    "previews",
+    "theme",
+    # A browser does not lint the exercises' sample answers, run benchmarks or typeset the book.
+    "right",
+    "wrong",
+    "bench",
+    "printed",
+)
 
 PRECOMPILE = f"""
 import {{ loadPyodide }} from "./pyodide.mjs";
