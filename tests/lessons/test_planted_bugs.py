@@ -120,10 +120,17 @@ def test_only_the_comparison_of_stores_objects_to_the_create_revision():
     )
 
 
-@pytest.mark.parametrize(("name", "code"), [("create_revision", 1), ("refused_connection", 0)])
-def test_the_whole_check_finds_no_violation_in_the_last_two_bugs(name, code, capsys):
-    run(f"learnetcd lesson plant {name}")
-    assert run("learnetcd check tiny buggy") == code
+def test_the_whole_check_prints_the_difference_that_the_chapter_quotes(capsys):
+    run("learnetcd lesson plant create_revision")
+    assert run("learnetcd check tiny buggy") == 1
+    line = "yours: revision 3 [a=2@3 (created 3, version 2)] of 1"
+    assert line in " ".join(capsys.readouterr().out.split())
+    assert line in TEXT
+
+
+def test_the_whole_check_finds_no_violation_in_the_last_bug(capsys):
+    run("learnetcd lesson plant refused_connection")
+    assert run("learnetcd check tiny buggy") == 0
     assert "50 runs with lost messages, partitions and crashes: no" in capsys.readouterr().out
 
 

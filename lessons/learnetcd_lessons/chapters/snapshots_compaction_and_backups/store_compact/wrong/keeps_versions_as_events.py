@@ -1,4 +1,4 @@
-# gets: Expected `self.history` to remain a list of `Event`, but got a list with KeyValue(
+# gets: each item of `self.history` must be Event, not KeyValue
 def compact(self, revision: int) -> None:
     if revision <= self.compact_revision:
         raise RequestError(api.COMPACTED)

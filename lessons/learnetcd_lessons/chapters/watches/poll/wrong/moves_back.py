@@ -1,4 +1,4 @@
-# gets: It must not move back
+# gets: A poll must not move it back
 def poll(self) -> list[Event]:
     since, keys = self.next_revision, self.request.keys
     if since < self.store.compact_revision:
