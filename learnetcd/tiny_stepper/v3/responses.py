@@ -31,7 +31,7 @@ def describe_response(
     whose = _possessive(request)
     what = short(request.label.without_options)
     if request.response == TIMEOUT and request.verb == "get":
-        reason = f"{request.name} cannot confirm that its store is up to date"
+        reason = f"{request.name} cannot confirm that its store is current"
         return _words("read", f"{whose} {what} times out: {reason}.")
     if request.response.state == "failed":
         return _words("rejected", f"{whose} {what} fails: {request.response.text}.")
