@@ -180,11 +180,14 @@ def test_its_thread_ends_when_it_is_freed():
     earlier = set(threading.enumerate())
     cluster = TinyCluster()
     cluster.step()
-    (thread,) = [one for one in set(threading.enumerate()) - earlier if one.name == THREAD_NAME]
+    # A replay takes a new thread, and the one before it may not have ended yet.
+    threads = [one for one in set(threading.enumerate()) - earlier if one.name == THREAD_NAME]
+    assert threads
     del cluster
     gc.collect()
-    thread.join(TIMEOUT_S)
-    assert not thread.is_alive()
+    for thread in threads:
+        thread.join(TIMEOUT_S)
+        assert not thread.is_alive()
 
 
 @pytest.mark.parametrize(
