@@ -65,7 +65,7 @@ add_bytecode("/site/python_stdlib.zip", "/site/{SOURCE}");
 
 
 def install_runtime(folder: Path, pyodide: Path | None = None) -> None:
-    """Write everything that a page needs to run Python."""
+    """Write the files that a page needs to run Python."""
     folder.mkdir(parents=True, exist_ok=True)
     if pyodide is None:
         with tempfile.TemporaryDirectory(prefix="learnetcd-pyodide-") as name:
