@@ -15,7 +15,7 @@ from . import raft
 TYPES: dict[str, Any] = {name: kind for name, kind in vars(raft).items() if is_dataclass(kind)}
 
 
-def encode(value: raft.Record | raft.Message) -> bytes:
+def encode(value: object) -> bytes:
     """Serialize a value as one line, tagging each dataclass with its name."""
     return json.dumps(value, default=lambda v: {"type": type(v).__name__, **vars(v)}).encode()
 

@@ -1,4 +1,4 @@
-"""etcd's Cluster service, through the functions of `tiny/layers/members.py`."""
+"""etcd's Cluster service, through the functions of `tiny/cluster/members.py`."""
 
 from typing import Any
 
@@ -6,55 +6,63 @@ from learnetcd.etcd.wire.proto3 import Message
 from learnetcd.etcd.wire.rpcpb import cluster, errors
 from learnetcd.etcd.wire.rpcpb.errors import RpcError
 from learnetcd.etcd.wire.rpcpb.values import ResponseHeader
+from learnetcd.tiny.cluster.urls import normalize_url
 from learnetcd.tiny_grpc import translation
 
-STATUS_OF_REFUSAL = {"membership: peerURL exists": errors.PEER_URLS_EXIST}
+STATUS_OF_ERROR = {
+    300: errors.TIMEOUT,
+    404: errors.MEMBER_NOT_FOUND,
+    409: errors.PEER_URLS_EXIST,
+    500: errors.UNHEALTHY,
+}
+"""By the code of an `EtcdError`, which is an HTTP status if a change is refused."""
 
 
 class Cluster:
     """The members, as one of them knows them."""
 
-    def __init__(self, member: Any, members: Any, url: str) -> None:  # noqa: ANN401 (a copy's)
-        """`members` is the layer's module, and `url` is what the member advertises."""
+    def __init__(self, member: Any, members: Any, error: Any) -> None:  # noqa: ANN401 (a copy's)
+        """`members` is the module, and `error` is the class `EtcdError`."""
         self._member = member
         self._members = members
-        self._url = url
+        self._error = error
 
     async def respond(self, request: Message, header: ResponseHeader) -> Message:
         """List the members, after any change that the request asks for."""
+        member, members = self._member, self._members
         try:
             match request:
+                case cluster.MemberAddRequest(isLearner=True):
+                    raise translation.unsupported("MemberAddRequest.isLearner")
                 case cluster.MemberAddRequest():
-                    name = await self._members.add(self._member, self._peer_url(request))
-                    return cluster.MemberAddResponse(header, self._describe(name), self._list())
+                    added = await members.add(member, _only_url(request.peerURLs))
+                    return cluster.MemberAddResponse(header, self._describe(added), self._list())
+                case cluster.MemberUpdateRequest():
+                    await members.update(member, f"{request.ID:x}", _only_url(request.peerURLs))
+                    return cluster.MemberUpdateResponse(header, self._list())
                 case cluster.MemberRemoveRequest():
-                    await self._members.remove(self._member, f"{request.ID:x}")
+                    await members.remove(member, f"{request.ID:x}")
                     return cluster.MemberRemoveResponse(header, self._list())
                 case cluster.MemberListRequest(linearizable=True):
-                    await self._member.catch_up_with_log()
-        except self._members.RefusedError as error:
-            raise RpcError(_status_of(*error.args)) from None
+                    await member.keys.catch_up_with_log()
+        except self._error as error:
+            raise RpcError(STATUS_OF_ERROR[error.code]) from None
         return cluster.MemberListResponse(header, self._list())
-
-    def _peer_url(self, request: cluster.MemberAddRequest) -> str:
-        if request.isLearner:
-            raise translation.unsupported("MemberAddRequest.isLearner")
-        if len(request.peerURLs) != 1 or not self._members.is_peer_url(request.peerURLs[0]):
-            raise translation.unsupported("peer URLs other than a single http://HOST:PORT")
-        return request.peerURLs[0]
 
     def _list(self) -> tuple[cluster.Member, ...]:
         members = map(self._describe, self._member.roster.urls)
         return tuple(sorted(members, key=lambda member: member.ID))
 
-    def _describe(self, name: str) -> cluster.Member:
-        body = self._members.render_member(self._member, name, self._url)
+    def _describe(self, member_id: str) -> cluster.Member:
+        body = self._members.render_member(self._member, member_id)
         urls = tuple(body["peerURLs"]), tuple(body["clientURLs"])
-        return cluster.Member(int(body["id"], 16), body["name"], *urls)
+        return cluster.Member(int(member_id, 16), body["name"], *urls)
 
 
-def _status_of(http_status: int, message: str) -> errors.Status:
-    if http_status == 404:
-        return errors.MEMBER_NOT_FOUND
-    known = STATUS_OF_REFUSAL.get(message) or translation.STATUSES.get(message)
-    return known or errors.Status(errors.Code.UNKNOWN, message)
+def _only_url(urls: tuple[str, ...]) -> str:
+    if len(urls) != 1:
+        raise translation.unsupported("a member with more or less than one peer URL")
+    try:
+        return normalize_url(urls[0])
+    except ValueError as error:
+        raise RpcError(errors.Status(errors.Code.INVALID_ARGUMENT, str(error))) from None
