@@ -36,6 +36,7 @@ import sys
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from pathlib import Path
 from time import sleep, time_ns
 
 from learnetcd.errors import UserError
@@ -64,6 +65,7 @@ ATTRIBUTES = re.compile(r"/0/members/[0-9a-f]{1,16}/attributes")
 TRIES = 5
 """How many times to reread the log while its commit index lags."""
 PAUSE_S = 0.3
+TINY_WAL = "tiny.wal"
 
 
 def backup(call: Call) -> None:
@@ -72,6 +74,12 @@ def backup(call: Call) -> None:
     target = Directory(call.text("backup-dir") or ".", call.text("backup-wal-dir"))
     files = RealFiles()
     try:
+        if Path(source.root, TINY_WAL).exists():
+            back_up_tiny_member(source, target)
+            return
+        tiny_wal = min(Path(source.root).glob(f"*/{TINY_WAL}"), default=None)
+        if tiny_wal and not files.exists(source.wal):
+            raise UserError(f"--data-dir must be that of one member, such as {tiny_wal.parent}")
         require_empty_target(files, target)
         for folder in (source.snap, source.wal):
             if not files.exists(folder):
@@ -83,6 +91,16 @@ def backup(call: Call) -> None:
         raise backup_error(f"{error.filename or target.root}: {error.strerror}") from None
     except UserError as error:
         raise backup_error(str(error)) from None
+
+
+def back_up_tiny_member(source: Directory, target: Directory) -> None:
+    """A data directory of the tiny edition becomes another of that edition."""
+    from learnetcd.tiny_grpc import files  # only now, because it loads trio
+
+    if target.wal_dir:
+        raise UserError("the tiny edition does not support --backup-wal-dir")
+    command = files.back_up(Path(source.root), Path(target.root))
+    log(f"saved a member of the tiny edition. To start it: {command}")
 
 
 def read(files: Files, source: Directory) -> tuple[StoredState, bytes]:

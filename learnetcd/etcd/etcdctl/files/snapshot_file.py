@@ -11,9 +11,11 @@ Differs: `snapshot status` verifies the checksum. etcdutl does so only on restor
 status for a backup that it cannot restore.
 """
 
+import os
+import re
 import struct
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import closing, contextmanager, suppress
 from hashlib import sha256
 from pathlib import Path
 
@@ -33,6 +35,8 @@ BLOCK_BYTES = 512
 CHUNK_BYTES = 1 << 20
 MAGIC_OFFSETS = (16, PAGE_BYTES + 16)
 """bbolt's magic number follows the header of each of the two meta pages."""
+JSON_OBJECT = re.compile(rb"(\xef\xbb\xbf|\xff\xfe)?\s*\{")
+"""An editor may have put a byte order mark before it."""
 
 
 @contextmanager
@@ -48,6 +52,15 @@ def open_database(path: str) -> Iterator[Readable]:
                 yield _check_format(file)
     except OSError as failure:
         raise UserError(f"open {path}: {str(failure.strerror).lower()}") from None
+
+
+def is_tiny_backup(path: str) -> bool:
+    """Whether a file is JSON, like a backup of the tiny edition. A database begins with zeros."""
+    if host().simulated_file(path) is not None or not os.path.isfile(path):
+        return False
+    with suppress(OSError), open(path, "rb") as file:
+        return bool(JSON_OBJECT.match(file.read(BLOCK_BYTES)))
+    return False
 
 
 def _read_unless_seekable(path: str) -> bytes | None:
@@ -75,6 +88,11 @@ def _check_format(file: Readable) -> Readable:
     """Return the file if it has bbolt's magic number; otherwise raise `UserError`."""
     if not file.size():
         raise UserError(f"{file.path} is empty. If it is a copy or a backup, make it again.")
+    if JSON_OBJECT.match(file.read(0, BLOCK_BYTES)):
+        raise UserError(
+            f"{file.path} is JSON, not an etcd database. If it is a backup of the tiny edition, "
+            "give its path to `snapshot status` or `snapshot restore`."
+        )
     magic = MAGIC.to_bytes(4, "little")
     if all(file.read(offset, len(magic)) != magic for offset in MAGIC_OFFSETS):
         raise UserError(f"{file.path} is not an etcd database. If it is an archive, unpack it.")

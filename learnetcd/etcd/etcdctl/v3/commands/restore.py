@@ -17,6 +17,7 @@ watcher that resumes gets an error and rebuilds its cache. Kubernetes needs this
 Source: etcd 3.4 clientv3/snapshot/v3_snapshot.go.
 """
 
+from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.etcd.etcdctl import restore as v2_restore
@@ -27,6 +28,7 @@ from learnetcd.etcd.etcdctl.files.snapshot_file import (
     checksum_error,
     database_size,
     has_checksum,
+    is_tiny_backup,
     open_database,
     report_corrupt_records,
 )
@@ -50,6 +52,7 @@ from learnetcd.etcd.wire.rpcpb.kv import RangeRequest, RangeResponse
 
 MAX_BUMPED_REVISION = 1 << 62
 """A revision has 63 bits, and later writes need room too."""
+TINY_FLAGS = "initial-cluster", "initial-cluster-token", "initial-advertise-peer-urls", "wal-dir"
 
 
 class RestorePlan(NamedTuple):
@@ -71,12 +74,31 @@ def restore(call: Call) -> None:
         raise error(f'data-dir "{folder}" exists')
     if files.exists(folder) and not is_empty_directory(folder):
         raise error(f'data-dir "{folder}" not empty or could not be read')
+    if is_tiny_backup(call.arguments[0]):
+        _restore_tiny_member(call, folder)
+        return
     plan = plan_restore(call)
     initial_state = _initial_state(plan.members)
     with staged(Directory(folder, call.text("wal-dir"))) as draft:
         v2_restore.write(
             files, draft, plan.local_member, plan.members, initial_state, plan.database
         )
+
+
+def _restore_tiny_member(call: Call, folder: str) -> None:
+    """A backup of the tiny edition becomes a data directory of the tiny edition."""
+    from learnetcd.tiny_grpc import files  # only now, because it loads trio
+
+    name = call.text("name") or v2_restore.NAME
+    flags = [f"--{flag}={call.text(flag)}" for flag in TINY_FLAGS if call.text(flag)]
+    if not call.text("initial-cluster"):
+        url = call.text("initial-advertise-peer-urls") or v2_restore.PEER_URL
+        flags.append(f"--initial-cluster={name}={url}")
+    flags.append(f"--bump-revision={call.number('bump-revision')}")
+    if call.bool_flag("mark-compacted"):
+        flags.append("--mark-compacted")
+    command = files.restore(Path(call.arguments[0]), name, Path(folder), flags)
+    print_error(f"Restored a member of the tiny edition. To start it: {command}\n")
 
 
 def _initial_state(members: list[ClusterMember]) -> StoredState:

@@ -13,6 +13,7 @@ import os
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
 from hashlib import sha256
+from pathlib import Path
 
 from learnetcd.etcd.etcdctl.call import Call
 from learnetcd.etcd.etcdctl.failures import RequestError, print_error
@@ -20,6 +21,7 @@ from learnetcd.etcd.etcdctl.files.snapshot_file import (
     check_structure,
     checksum_error,
     has_checksum,
+    is_tiny_backup,
     open_database,
 )
 from learnetcd.etcd.etcdctl.files.staging import clean_up_on_sigterm
@@ -131,6 +133,11 @@ def status(call: Call) -> None:
     path = call.arguments[0]
     if host().simulated_file(path) is None and not os.path.exists(path):
         raise error(f"stat {path}: no such file or directory")
+    if is_tiny_backup(path):
+        from learnetcd.tiny_grpc import files  # only now, because it loads trio
+
+        _show_status(call, *files.summarize(Path(path)), version="")
+        return
     with open_database(path) as file:
         reader = check_structure(file)
         if problem := checksum_error(file):
@@ -142,6 +149,12 @@ def status(call: Call) -> None:
         version = storage_version(reader)
         if not has_checksum(file):
             print_error(f"Warning: {path} has no checksum, so only its structure was checked.\n")
+    _show_status(call, checksum, last_revision, keys, size, version=version)
+
+
+def _show_status(
+    call: Call, checksum: int, last_revision: int, keys: int, size: int, *, version: str
+) -> None:
     row = [f"{checksum:x}", str(last_revision), str(keys), format_size(size)]
     json = {"hash": checksum, "revision": last_revision, "totalKey": keys, "totalSize": size}
     fields = [("Hash", checksum), ("Revision", last_revision), ("Keys", keys), ("Size", size)]
