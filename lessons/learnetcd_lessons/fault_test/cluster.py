@@ -128,12 +128,11 @@ class ProcessCluster:
         self._starting: set[str] = set()
         self._isolated: set[str] = set()
         self._corruptions: dict[str, tuple[Corruption, Change]] = {}
-        self._network = RelayNetwork(members.peer_urls, Random())
-        for (sender, receiver), url in members.relay_urls.items():
-            link = self._network.links[sender, receiver]
+        self._network = RelayNetwork(members.advertised, Random())
+        for (sender, receiver), link in self._network.links.items():
             link.on_delivery = partial(self._record_snapshot, sender, receiver)
-            target = members.peer_urls[receiver]
-            nursery.start_soon(self._network.relay, receiver, url, target, sender)
+        for name, url in members.advertised.items():
+            nursery.start_soon(self._network.relay, name, url, members.peer_urls[name])
 
     def now(self) -> float:
         """The seconds since the run began."""

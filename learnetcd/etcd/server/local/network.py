@@ -5,14 +5,15 @@
 
 Each member advertises its relay's address, so all messages to it pass through the relay. The relay
 identifies the sender from a request header, which a real etcd omits from probes and version
-requests. The tiny edition has no such header, so there each sender gets a relay of its own. Each
-pair of members has a link in each direction, which can be cut, slow or lossy independently.
+requests. The tiny edition names it in the message itself. Each pair of members has a link in each
+direction, which can be cut, slow or lossy independently.
 
 **Cut**: nothing passes until the link is restored, and then all data is delivered, however old. TCP
 behaves the same way when a cable is unplugged and reconnected. **Loss**: the connection breaks, and
 its in-flight data is lost. TCP never loses data in the middle of a connection.
 """
 
+import re
 from collections.abc import Callable
 from random import Random
 
@@ -25,6 +26,7 @@ from learnetcd.etcd.server.local.local_member import LOOPBACK, port_of
 
 TOKEN = "etcd-cluster"
 """etcd's default cluster token. A member's ID is derived from it and the member's peer URL."""
+TINY_SENDER = re.compile(rb'\r\n\r\n\{"type": "Envelope", "sender": "(\w+)"')
 
 
 class RelayLink:
@@ -82,21 +84,23 @@ class RelayNetwork:
         for link in self.links.values():
             link.heal()
 
-    async def relay(self, receiver: str, url: str, target_url: str, sender: str = "") -> None:
-        """Relay connections to a member, until cancelled. Name the `sender` if it has only one."""
+    async def relay(self, receiver: str, url: str, target_url: str) -> None:
+        """Relay connections to a member, until cancelled."""
 
         async def handle_connection(stream: trio.SocketStream) -> None:
             try:
                 async with await trio.open_tcp_stream(LOOPBACK, port_of(target_url)) as target:
-                    await self._relay_connection(sender, receiver, stream, target)
+                    await self._relay_connection(receiver, stream, target)
             except* OSError, trio.BrokenResourceError, trio.ClosedResourceError:
                 pass  # one side is gone; the other one sees the end of its connection
 
         await trio.serve_tcp(handle_connection, port_of(url), host=LOOPBACK)
 
     async def _relay_connection(
-        self, sender: str, receiver: str, near: trio.SocketStream, far: trio.SocketStream
+        self, receiver: str, near: trio.SocketStream, far: trio.SocketStream
     ) -> None:
+        sender = ""
+
         async def forward(source: trio.SocketStream, target: trio.SocketStream) -> None:
             nonlocal sender
             while chunk := bytes(await source.receive_some()):
@@ -119,6 +123,8 @@ class RelayNetwork:
 
 def sender_of(head: bytes) -> str:
     """The sender's member ID in the head of a request; "" if there is none."""
+    if found := TINY_SENDER.search(head):
+        return found[1].decode()
     for line in head.decode("latin-1").split("\r\n"):
         name, _, value = line.partition(": ")
         if name.lower() == FROM.lower():

@@ -2,7 +2,6 @@
 
 import re
 import sys
-from itertools import permutations
 from pathlib import Path
 
 from learnetcd.errors import UserError
@@ -42,12 +41,11 @@ class TinyMembers:
         self._output = output
         self._env = environment() | ({tiny_tap.VARIABLE: str(tap)} if tap else {})
         self._env["LEARNETCD_SNAPSHOT_COUNT"] = str(snapshot_count)
-        pairs = list(permutations(NAMES, 2))
-        urls = iter(free_urls(2 * len(NAMES) + len(pairs)))
+        urls = iter(free_urls(3 * len(NAMES)))
         self.urls = {name: next(urls) for name in NAMES}
         self.peer_urls = {name: next(urls) for name in NAMES}
-        self.relay_urls = {pair: next(urls) for pair in pairs} if relayed else {}
-        """Where a sender looks for a receiver, if not at its peer URL."""
+        self.advertised = {name: next(urls) for name in NAMES} if relayed else self.peer_urls
+        """Where the others look for each member: at its peer URL, or at a relay in front of it."""
         self.processes = Processes(data)
 
     def start(self, *names: str) -> None:
@@ -61,10 +59,7 @@ class TinyMembers:
                 )
 
     def _command(self, name: str) -> list[str]:
-        peers = [
-            f"{peer}={self.relay_urls.get((name, peer), url)}"
-            for peer, url in self.peer_urls.items()
-        ]
+        peers = [f"{peer}={url}" for peer, url in self.advertised.items()]
         return [
             sys.executable,
             "-P",
@@ -74,6 +69,7 @@ class TinyMembers:
             f"--data-dir={self.data.absolute() / name}",
             f"--initial-cluster={','.join(peers)}",
             f"--listen-client-urls={self.urls[name]}",
+            f"--listen-peer-urls={self.peer_urls[name]}",
             *self._options,
         ]
 
@@ -99,11 +95,10 @@ class TinyMembers:
 
 
 def _require_v3(source: Path) -> None:
-    main = source / "__main__.py"
-    if not main.is_file():
+    if not (source / "__main__.py").is_file():
         raise UserError(f"{source} has no __main__.py. Expected a copy of {FOLDER}.")
-    if not (source / "v3").is_dir() or b"--v3" not in main.read_bytes():
+    if not (source / "etcd.py").is_file():
         raise UserError(
-            f"{source} is a copy without the v3 API. For my_etcd, run `learnetcd lesson start .` "
-            f"in its lesson folder. For another copy, take v3/ and __main__.py from {FOLDER}."
+            f"{source} is a copy of an earlier release, and needs upgrading to serve v3. Run "
+            f"`learnetcd lesson start .` in its lesson folder, or copy {FOLDER} again."
         )

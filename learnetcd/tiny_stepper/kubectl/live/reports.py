@@ -35,7 +35,7 @@ class Reports:
         name = report["member"]
         match report:
             case {"cluster": cluster, "backup": backup}:
-                if backup and cluster not in self._clusters:
+                if backup and self._clusters and cluster not in self._clusters:
                     yield Restore(abridge_snapshot(backup))
                 self._clusters.add(cluster)
                 self._led_terms[name] = 0
