@@ -49,7 +49,7 @@ def draw(
             votes = animation.votes(member, state.voters, state.quorum, state.roster)
             meters += (replace(meter, saving=saving) for meter in votes)
         elif state.match_index is not None and counts_copies:
-            roster = state.roster if state.roster_index else ()
+            roster = state.roster if state.roster_changes else ()
             member = animation.with_copies(member, state.match_index, roster)
             if not world.gates(state.name, "fsync"):
                 member = _with_own_copy(member)

@@ -6,7 +6,6 @@ Each design has its own messages, so they are recognized by who sends them and w
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.frames.drawing import message_kind_and_label
 from learnetcd.tiny_stepper.frames.v3_labels import question_name
-from learnetcd.tiny_stepper.simulation.rosters import is_gossip
 from learnetcd.tiny_stepper.simulation.world import Packet, World
 
 
@@ -14,10 +13,8 @@ def classify(packet: Packet, step: Step, world: World) -> None:
     """Fill in why a packet was sent in a step."""
     message = packet.message
     kind, _ = message_kind_and_label(message)
-    if packet.is_planned or question_name(message.body):
-        return
-    if is_gossip(message):
-        packet.is_routine = packet.is_periodic = _is_idle_gossip(packet, step, world)
+    is_outside_raft = type(message.body).__name__ in ("Ping", "Pong", "Removed")
+    if packet.is_planned or question_name(message.body) or is_outside_raft:
         return
     if kind == "other" and _is_confirming_a_read(world):
         return
@@ -38,15 +35,6 @@ def classify(packet: Packet, step: Step, world: World) -> None:
         )
         if not (is_informative or cause.is_probe):
             packet.is_routine = packet.is_periodic = cause.is_periodic or cause.is_heartbeat
-
-
-def _is_idle_gossip(packet: Packet, step: Step, world: World) -> bool:
-    """Whether a roster can change nothing. An operator's request sends its own without a tick."""
-    sender, receiver = step.after[packet.message.sender], step.after[packet.message.receiver]
-    is_same = (sender.cluster, sender.roster_index) == (receiver.cluster, receiver.roster_index)
-    is_lost = packet not in world.pending or not receiver.is_up
-    is_reply = step.packet and is_gossip(step.packet.message) and step.packet.is_periodic
-    return bool(step.cause == "tick" or is_reply) and (is_same or is_lost)
 
 
 def _is_confirming_a_read(world: World) -> bool:

@@ -244,9 +244,9 @@ def _durability(step: Step) -> str:
         entry = step.committed[-1]
         disks = sum(state.durable.holds(entry) for state in step.after.values())
         size = len(step.roster)
-        # A follower may learn of an entry that an earlier, smaller roster has committed.
-        is_older = entry.index <= step.old.roster_index
-        if 2 * disks <= size and not is_older:
+        # A follower may learn of an entry that a smaller roster has committed.
+        is_counted_elsewhere = step.new.roster_changes and step.old.role != "leader"
+        if 2 * disks <= size and not is_counted_elsewhere:
             return f"But entry {entry.index} is durable on only {disks} of {size} disks."
     if step.is_unsynced and step.effect:
         return f"{step.name}'s WAL has data that no fsync has made durable."

@@ -23,7 +23,7 @@ def decode_entry(entry: raft.Entry) -> Entry:
         case [_, *_]:
             return Entry(entry.index, entry.term, str(entry_label(entry.command)))
     try:
-        request = json.loads(entry.command)
+        request = json.loads(entry.command.removeprefix(raft.CHANGE))
     except ValueError:
         request = None
     match request:
@@ -39,7 +39,7 @@ def decode_entry(entry: raft.Entry) -> Entry:
         case [_, "DELETE", str(key), *_]:
             key = key.removeprefix("/")
             return Entry(entry.index, entry.term, f"delete {key}", key)
-        case [_, "roster" | "publish", *_]:
+        case [_, "add" | "remove" | "publish", *_]:
             return Entry(entry.index, entry.term, strictly_printable(command_text(entry.command)))
         case [_, "GET", str(key), *_]:
             return Entry(entry.index, entry.term, f"get {key.removeprefix('/')}")

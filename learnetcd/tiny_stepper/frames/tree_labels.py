@@ -1,4 +1,4 @@
-"""The labels of the requests and entries of the tree in `tiny/layers/`."""
+"""The labels of the requests and entries of the tree in `tiny/v2/`."""
 
 from typing import Any
 
@@ -10,8 +10,6 @@ EPOCH_S = 1_700_000_000
 CATCH_UP = Label("catch-up", verb="get")
 """The entry of `catch_up_with_log`, which is a read of the root."""
 
-DEADLINE_NOTE = "deadline "
-"""With a key, the name of the note that holds its deadline."""
 DIRECTORY_VERBS = {False: "mkdir", None: "setdir", True: "updatedir"}
 """etcdctl's verb for each value of `prevExist`."""
 

@@ -10,18 +10,16 @@ from learnetcd.tiny_stepper.captions.words import (
     Words,
     listed,
     members,
-    name_message,
     writes_among,
     writes_text,
 )
-from learnetcd.tiny_stepper.frames.drawing import base_of
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.simulation.client import Request
-from learnetcd.tiny_stepper.simulation.rosters import REMOVED, is_gossip
+from learnetcd.tiny_stepper.simulation.rosters import REMOVED
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.facts.meters import majority
-from learnetcd.view_model.model.sentence import Sentence, Suggestion, Value, compose
+from learnetcd.view_model.model.sentence import Sentence, Suggestion, compose
 
 MEMBERSHIP = "layers/membership.py"
 GOSSIP = "layers/gossip.py"
@@ -82,9 +80,9 @@ def explain(step: Step) -> Explanation | None:
         return Explanation(words, MEMBERS, Landmark("serve", calls="cancel"))
     if not (step.old.roster and step.old.is_up and step.new.is_up) or step.is_queued:
         return None
-    if step.old.roster_index != step.new.roster_index:
+    if step.old.roster_changes != step.new.roster_changes:
         return _adoption(step)
-    return _rival(step) or _outside_raft(step)
+    return None
 
 
 def _operation(step: Step, request: Request) -> Explanation:
@@ -142,60 +140,8 @@ def _adoption(step: Step) -> Explanation:
         template += f" The quorum is now {step.new.quorum or majority(len(new))} of {len(new)}."
     statement = Statement("membership", template, {})
     words = Words(statement.about(step.name), rule, "new roster", "membership", statement)
-    if step.packet and is_gossip(step.packet.message):
-        words = words.given(f"{step.packet.message.sender} has shown it the later roster.")
-    elif step.installs_snapshot:
+    if step.installs_snapshot:
         words = words.given("The roster has arrived in a snapshot.")
     if writes := writes_among(step.applied):
         words = words.given(f"{step.name} also applies {writes_text(writes)}.")
     return Explanation(words, MEMBERSHIP, Landmark("adopt", assigns="quorum"))
-
-
-def _rival(step: Step) -> Explanation | None:
-    """A member has applied a change whose base an earlier one has used."""
-    entries = step.new.log.with_compacted(step.old.log)
-    for entry in step.applied:
-        base = base_of(entry.command)
-        earlier = (base_of(other.command) for other in entries if other.index < entry.index)
-        if base is not None and base in earlier:
-            template = "{who} {who:skip} the change in entry {index}, because another came first."
-            statement = Statement("membership", template, {"index": entry.index})
-            rule = "Both alter the same roster. Together, they could change two members at once."
-            words = Words(statement.about(step.name), rule, "", "membership", statement)
-            return Explanation(words, MEMBERSHIP, Landmark("apply_roster", calls="EtcdError"))
-    return None
-
-
-def _outside_raft(step: Step) -> Explanation | None:
-    """A member has sent or received gossip, or has kept a message from Raft."""
-    who = members(step.name)
-    packet = step.packet
-    if step.old != step.new:
-        return None
-    if packet is None:
-        peers = [one.message.receiver for one in step.shown if is_gossip(one.message)]
-        if step.cause != "tick" or not peers:
-            return None
-        caption = compose("{who} shows its roster to {peers}.", who=who, peers=members(*peers))
-        return Explanation(Words(caption, GOSSIP_RULE), GOSSIP, Landmark("gossip"))
-    sender = packet.message.sender
-    values: dict[str, Value] = {"who": who, "message": name_message(packet)}
-    if step.after[sender].cluster != step.new.cluster and not step.shown:
-        caption = compose("{who} refuses {message}, which is from another cluster.", **values)
-        rule = "After a restore, two logs can have the same indexes and terms, but other entries."
-        return Explanation(Words(caption, rule), BACKUP, Landmark("step", calls="trace"))
-    if is_gossip(packet.message):
-        template = "{who} receives {message}, which is no later than its own."
-        if any(one.message.receiver == sender for one in step.sent):
-            template = "{who} receives {message}, and replies with its own."
-        words = Words(compose(template, **values), GOSSIP_RULE)
-        return Explanation(words, GOSSIP, Landmark("step", calls="adopt"))
-    outsider = next((name for name in (step.name, sender) if name not in step.roster), "")
-    if outsider and not step.sent:
-        template = f"{{who}} ignores {{message}}, because its roster lacks {outsider}."
-        rule = "An outsider's vote or copy must not count, and its term must not depose a leader."
-        words = Words(compose(template, **values), rule)
-        if packet.is_refused:
-            return Explanation(words, "server.py", Landmark("handle_peer", calls="ValueError"))
-        return Explanation(words, MEMBERSHIP, Landmark("step", calls="is_listed"))
-    return None

@@ -2,7 +2,6 @@
 
 import json
 from contextlib import suppress
-from functools import partial
 from http import HTTPStatus
 from typing import Any
 from zlib import crc32
@@ -11,12 +10,12 @@ import h11
 import trio
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frames.drawing import base_of
+from learnetcd.tiny.raft import CHANGE
+from learnetcd.tiny_stepper.loading.modules import client_url
 from learnetcd.tiny_stepper.loading.sources import MAX_SIZE
 from learnetcd.tiny_stepper.simulation.client import Request, Response, fetch
 from learnetcd.tiny_stepper.simulation.inbox import current_operation
 from learnetcd.tiny_stepper.simulation.machine import Machine
-from learnetcd.tiny_stepper.simulation.rosters import client_url
 from learnetcd.view_model.model import ClientState
 
 MEMBERS = "/v2/members"
@@ -48,12 +47,12 @@ async def serve_operation(machine: Machine, request: Request) -> None:
         request.response = response
 
 
-def check_backup(text: str) -> Any:  # noqa: ANN401 (JSON)
-    """Parse a backup, or raise `UserError`."""
+def check_backup(text: str) -> str:
+    """Return the state in a backup, or raise `UserError`."""
     with suppress(ValueError, RecursionError):
-        match backup := json.loads(text):
+        match json.loads(text):
             case {"data": str(data), "crc32": checksum} if checksum == crc32(data.encode()):
-                return backup
+                return data
     raise UserError("Expected what `backup()` has returned, but this is damaged or something else.")
 
 
@@ -74,7 +73,7 @@ async def _list(machine: Machine, request: Request) -> Response:
 
 async def _add(machine: Machine, request: Request) -> Response:
     world = machine.world
-    placed = {own.roster.urls[own.raft_name] for own in world.rosters.identities.values()}
+    placed = {own.url for own in world.rosters.identities.values()}
     adding = (one for one in world.requests if one.operation == request.operation)
     open_urls = {one.value for one in adding if _may_take_effect(one)}
     if len(world.machines) + len(open_urls - placed | {request.value}) > MAX_SIZE:
@@ -97,14 +96,14 @@ async def _add(machine: Machine, request: Request) -> Response:
 
 def _may_take_effect(addition: Request) -> bool:
     """One that has timed out still may, if its change has been proposed."""
-    is_proposed = base_of(addition.command) is not None
+    is_proposed = addition.command.startswith(CHANGE)
     return addition.expects_response or (addition.response.state == "unknown" and is_proposed)
 
 
 async def _remove(machine: Machine, request: Request) -> Response:
     member_id = request.key
     if identity := machine.world.rosters.identities.get(request.value or ""):
-        member_id = machine.modules.members.id_of(identity.raft_name)
+        member_id = identity.id
     members = await _members(machine, request)
     if all(member["id"] != member_id for member in members):
         lines = [
@@ -180,7 +179,7 @@ async def _call(
 async def _fetch(
     machine: Machine, request: Request, method: str, path: str, document: object = None
 ) -> tuple[int, bytes]:
-    handler = partial(machine.modules.handle_client, machine.member, client_url(machine.name))
+    handler = machine.modules.client_handler(machine.member)
     return await fetch(machine, request, handler, method, path, document)
 
 

@@ -3,6 +3,7 @@
 from collections.abc import Generator
 
 from learnetcd.tiny_stepper.beats.moment import Command, operate
+from learnetcd.tiny_stepper.loading.modules import peer_url
 from learnetcd.tiny_stepper.scenarios.driver import (
     ELECTION_MS,
     Driver,
@@ -11,7 +12,6 @@ from learnetcd.tiny_stepper.scenarios.driver import (
     require,
 )
 from learnetcd.tiny_stepper.simulation.client import Request, Response
-from learnetcd.tiny_stepper.simulation.rosters import peer_url
 
 CANNOT_CHANGE = "to change the members, your Raft needs"
 

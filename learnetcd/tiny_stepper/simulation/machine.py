@@ -15,14 +15,14 @@ from weakref import WeakKeyDictionary
 import trio
 
 from learnetcd.tiny_stepper.loading.guard import Failure, InterfaceError
+from learnetcd.tiny_stepper.loading.modules import Modules, client_url
 from learnetcd.tiny_stepper.outside.hiding import hidden
 from learnetcd.tiny_stepper.outside.log_handlers import LogHandlers
 from learnetcd.tiny_stepper.simulation.activity import Activity
 from learnetcd.tiny_stepper.simulation.inbox import GatedInputs, find_stall
 from learnetcd.tiny_stepper.simulation.read_rounds import rounds_of
 from learnetcd.tiny_stepper.simulation.recovery import Recovery
-from learnetcd.tiny_stepper.simulation.rosters import client_url
-from learnetcd.tiny_stepper.simulation.state import State, state_in_memory
+from learnetcd.tiny_stepper.simulation.state import State, state_in_memory, with_keyspace, with_tree
 from learnetcd.tiny_stepper.system.disk import DATA_ROOT, Disk, current_disk
 from learnetcd.tiny_stepper.system.threads import fsync_delay
 from learnetcd.view_model.code import Call
@@ -110,13 +110,13 @@ class Machine:
         self._context.run(fsync_delay.set, partial(self.wait_at, "fsync"))
         self._context.run(self.world.nursery.start_soon, self._run)
 
-    def restore(self, backup: Any) -> None:  # noqa: ANN401 (JSON)
-        """Replace the disk of a member that is down, and write a backup to it."""
+    def restore(self, found: Callable[[Modules], tuple[int, object]]) -> None:
+        """Replace the disk of a member that is down, and write a first snapshot to it."""
         self.disk = Disk(self.disk.home)
         self._context.run(current_machine.set, self)
         self._context.run(current_disk.set, self.disk)
         self._context.run(fsync_delay.set, _without_delay)
-        self._context.run(self.world.nursery.start_soon, self._write_backup, backup)
+        self._context.run(self.world.nursery.start_soon, self._write_backup, found)
 
     def spawn(self, function: Callable[..., Awaitable[object]], *arguments: object) -> None:
         """Start a task in the member's process."""
@@ -135,7 +135,7 @@ class Machine:
 
     def observe(self) -> None:
         """Bring `state` up to date."""
-        guard = self.world.guard
+        guard, sources = self.world.guard, self.world.sources
         self.has_run = False
         if self.taken:
             self.last_input_ms = self.world.now_ms
@@ -143,8 +143,11 @@ class Machine:
             saved = self._recovery.state(self.disk)
             try:
                 with hidden(), guard.counting():
-                    state = state_in_memory(self.name, self.member, saved).sharing(self.state)
-                if hasattr(self.member, "reads") and state.keyspace:
+                    state = state_in_memory(self.name, self.member, saved)
+                    if sources.is_whole:
+                        state = (with_keyspace if sources.is_v3 else with_tree)(state, self.member)
+                    state = state.sharing(self.state)
+                if sources.is_whole:
                     reads, leases = rounds_of(self.member, self.tasks)
                     state = replace(state, read_round=reads, lease_round=leases)
                 state = self.world.rosters.complete(state, self.member)
@@ -161,7 +164,7 @@ class Machine:
                 self.state = replace(
                     self.state,
                     roster=old.roster,
-                    roster_index=old.roster_index,
+                    roster_changes=old.roster_changes,
                     has_left=self._has_left,
                 )
 
@@ -194,10 +197,9 @@ class Machine:
                 self._gate_inputs(member)
                 self.member = member
                 self.disk.is_starting = False
-                if not world.sources.has_layers:
-                    await member.run()
+                await member.run()
+                if not world.sources.is_whole:
                     raise InterfaceError("`Member.run` has returned. It must loop until cancelled.")
-                await modules.members.serve(member, self._label(), client_url(self.name))
                 self._has_left = True
                 self.stop()
         except BaseException as error:  # a student's code may raise anything
@@ -211,31 +213,34 @@ class Machine:
         parts = world.send, world.trace, self.random
         own = world.rosters.identities.get(self.name)
         if own is None:
-            return self.modules.new_member(self.name, self.peers, *parts)
-        peers = [name for name in own.roster.urls if name != own.raft_name]
-        member = self.modules.new_member(own.raft_name, peers, *parts)
-        member.set_cluster_id(own.cluster_id)
-        member.adopt(own.roster)
-        # The first members need not publish, so that a run begins with the same log as the core's.
-        for name in () if own.cluster else world.sources.names:
-            member.apply_publish(name, name, [client_url(name)])
+            return self.modules.new_member(self.name, [self.name, list(self.peers)], *parts)
+        us = self.modules.transport.Identity(
+            own.cluster_id, own.id, own.url, self._label(), [client_url(self.name)]
+        )
+        undrawn = self.random.getstate()
+        member = self.modules.new_member(self.name, [us], *parts)
+        # Learning the voters has drawn a second timeout. With only one, a seed elects the same
+        # leader as in the core, so a run can go on with whole members.
+        if voters := list(member.roster.urls):
+            self.random.setstate(undrawn)
+            member.raft.set_voters(voters)
         return member
 
     def _label(self) -> str:
         """Its `--name`, which the user has given to `member add`."""
         own = self.world.rosters.identities[self.name]
-        url = own.roster.urls[own.raft_name]
         additions = (one for one in reversed(self.world.requests) if one.operation == "member add")
         labels = (
-            one.key for one in additions if one.value == url and one.response.state != "failed"
+            one.key for one in additions if one.value == own.url and one.response.state != "failed"
         )
-        return self.name if own.raft_name == self.name else next(labels, self.name)
+        return self.name if own.id == self.name else next(labels, self.name)
 
-    async def _write_backup(self, backup: object) -> None:
+    async def _write_backup(self, found: Callable[[Modules], tuple[int, object]]) -> None:
         modules = self.world.modules.fork()
         try:
             modules.load_process()
-            await modules.new_wal().save(modules.layer("backup").restore(backup))
+            _, snapshot = found(modules)
+            await modules.new_wal().save([snapshot])
         except BaseException as error:  # a student's code may raise anything
             self._fail(error)
         finally:

@@ -43,10 +43,9 @@ def rounds_of(member: Any, tasks: Iterable[Task]) -> tuple[ReadRound | None, Rea
         # The others have yet to hand their requests over.
         batch = [one for one in stacks if {"Leases.call", "MemoryReceiveChannel.receive"} <= {*one}]
         lease_round = _round(leases, _requests(batch))
-    if hasattr(member, "stepped") and _awaited(reads) is member.stepped:
-        next_round = getattr(member.reads, "next_round", None)
+    if _awaited(reads) is member.stepped:
         served = [one for one in stacks if "Reads.catch_up" in one]
-        served = [one for one in served if _awaited(one) is not next_round]
+        served = [one for one in served if _awaited(one) is not member.reads.next_round]
         renewals = [one for one in served if "Leases.consult_clocks" in one]
         requests = _requests(served)
         if lease_round and any(one is leases for one in served):

@@ -27,6 +27,7 @@ class Recovery:
         self._known = sources.recovered
         self._tracer = None if sources.is_ours else guard.trace  # ours never loops or blocks
         self._is_ours = sources.is_ours
+        self._is_whole = sources.is_whole
         self._shared = modules
         self._guard = guard
         self._files: list[FileState] = []
@@ -61,7 +62,10 @@ class Recovery:
             with hidden_process(), guard.watching(self._tracer):
                 # A program's own classes may record their instances, so they must see no others.
                 modules.load_process(with_classes=False)
-                raft = modules.new_member(self._name, self._peers, _ignore, _ignore, Random(0)).raft
+                who = [self._name, list(self._peers)]
+                if self._is_whole:
+                    who = [modules.transport.Identity(0, self._name, "")]
+                raft = modules.new_member(self._name, who, _ignore, _ignore, Random(0)).raft
                 log = log_of(raft)
                 vote = getattr(raft, "voted_for", modules.saved_vote)
                 return State(self._name, "down", int(raft.term), str(vote or ""), log, log)

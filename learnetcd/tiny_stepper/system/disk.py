@@ -122,14 +122,14 @@ class Disk:
 
     def contents(self) -> set[bytes]:
         """What the files hold, whatever their names, so that a rename changes nothing."""
-        return {file.data for file in self.files() if file.data}
+        return {_without_commits(file.data) for file in self.files() if file.data}
 
     def risk(self) -> str:
         """Why a power failure would do harm now, or ""."""
         for file in self.files():
             if not file.data.startswith(file.durable):
                 return f"{file.name} was being overwritten, which destroys its old contents."
-            if file.data != file.durable:
+            if _without_commits(file.data) != _without_commits(file.durable):
                 return f"The end of {file.name} was only in the kernel's cache, and may be torn."
             if file.data and not file.has_durable_name:
                 return (
@@ -165,6 +165,14 @@ class Disk:
             files = {name: Node(data(file)) for name, file in names(directory).items()}
             disk.directories[path] = Node(files)
         return disk
+
+
+def _without_commits(data: bytes) -> bytes:
+    """A WAL without the `Commit` records at its end, which a member can afford to lose."""
+    end = len(data)
+    while data.find(b'{"type": "Commit"', start := data.rfind(b"\n", 0, end - 1) + 1, end) >= 0:
+        end = start
+    return data[:end]
 
 
 def _surviving_names(versions: Sequence[Names]) -> Names:
