@@ -1,4 +1,4 @@
-"""Seeded runs of the v3 member: clients write, read, watch and renew leases under faults.
+"""Seeded runs of the v3 API: clients write, read, watch and renew leases under faults.
 
 The faults are those of `harness`. A run fails unless requests are linearizable, a watcher that
 moves between members receives every change in order, and each lease ends, but not before its time.
@@ -6,8 +6,6 @@ moves between members receives every change in order, and each lease ends, but n
 
 from collections.abc import AsyncIterator
 from contextlib import suppress
-from dataclasses import replace
-from importlib import import_module
 from itertools import count
 from random import Random
 from typing import Any
@@ -15,7 +13,7 @@ from typing import Any
 import trio
 
 from learnetcd.checks.tiny import harness, v3_history
-from learnetcd.checks.tiny.cluster import Cluster, Step, simulate
+from learnetcd.checks.tiny.cluster import Cluster, EtcdCluster, Step, simulate
 from learnetcd.checks.tiny.editions import Edition
 from learnetcd.checks.tiny.invariants import Invariants, ViolationError
 from learnetcd.hooks.determinism import deterministic
@@ -30,11 +28,10 @@ CALM_S = 8
 
 def run(edition: Edition, seed: int) -> harness.Run:
     """Run one seed on an edition's `v3/`. An exception in the code under test propagates."""
-    package = f"{edition.member.__package__}.v3"
     result = harness.Run(seed, has_deletes=False)
 
     async def scenario(cluster: Cluster) -> None:
-        clients = Clients(cluster, import_module(f"{package}.api"))
+        clients = Clients(cluster)
         cluster.observers += [result.steps.append, Invariants(cluster)]
         await cluster.start()
         async with trio.open_nursery() as nursery:
@@ -47,7 +44,7 @@ def run(edition: Edition, seed: int) -> harness.Run:
     # One event wakes several tasks here, so their order must follow from the seed too.
     with harness.small_limits(edition, seed), deterministic(str(seed)):
         try:
-            simulate(replace(edition, member=import_module(f"{package}.member")), seed, scenario)
+            simulate(edition, seed, scenario, EtcdCluster)
         except ViolationError as violation:
             result.violation = str(violation)
     return result
@@ -56,10 +53,10 @@ def run(edition: Edition, seed: int) -> harness.Run:
 class Clients:
     """The clients of one run."""
 
-    def __init__(self, cluster: Cluster, api: Any) -> None:  # noqa: ANN401 (a copy's module)
+    def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
         self.members: dict[str, Any] = cluster.members
-        self.api = api
+        self.api = cluster.edition.module("v3.api")
         self.seen = v3_history.Observations()
         self.values = map(str, count(1))
         self.next_revision = 1
@@ -157,7 +154,7 @@ class Clients:
                     self.seen.watched += [event.kv for event in notice.events]
                     self.next_revision = notice.revision + 1
 
-        await member.serve_watches(requests(), receive)
+        await member.streams.serve(requests(), receive)
 
     async def check(self) -> None:
         """Once the faults have ended, let the cluster settle, and judge what the clients saw."""
