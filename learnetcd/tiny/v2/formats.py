@@ -27,7 +27,7 @@ def parse_request(method: str, path: str, form: Form) -> Request:
     key = normpath("/" + unquote(path.removeprefix("/v2/keys"), errors="strict").lstrip("/"))
     if key == "/":
         return Request(method, key, form.get("value", ""))
-    if method in ("PUT", "POST") and key.count("/") > MAX_DEPTH:
+    if key.count("/") > MAX_DEPTH and (method in ("PUT", "POST") or parse_bool(form, "wait")):
         raise EtcdError(209, "Invalid field", f"a key may have at most {MAX_DEPTH} levels")
     rest = {name: text for name, text in form.items() if name not in (*FLAGS, "ttl")}
     return server.parse_request(method, path, rest)

@@ -5,8 +5,9 @@
     /jobs, recursively   /jobs or /jobs/1 changes, but not the hidden /jobs/_lock
     /jobs/1              /jobs/1 changes, or /jobs is deleted
 
-A watcher first searches the history, and then waits under its key. A change looks only under its
-own key and the directories above it, so watchers of other keys cost it nothing.
+A watcher first searches the history, and then waits under a few labels. That of /jobs/1 has
+"/jobs/1", and "inside /jobs" in case its directory is deleted. A change looks up only the labels
+that can concern it, so watchers of other keys cost it nothing.
 
 etcd's counterparts are v2store/watcher_hub.go and event_history.go.
 """
@@ -36,7 +37,7 @@ class Watchers:
 
     def __init__(self, store: Store) -> None:
         self.store = store
-        self.waiting: dict[str, list[Watcher]] = {}  # by key
+        self.waiting: dict[str, dict[Watcher, None]] = {}  # by label, in the order of arrival
 
     async def wait(self, watcher: Watcher) -> Event:
         """Return the first change that a watcher must see."""
@@ -44,31 +45,35 @@ class Watchers:
         for event in self.store.history:
             if concerns(event, watcher):
                 return event
-        self.waiting.setdefault(watcher.key, []).append(watcher)
+        labels = [watcher.key, *(f"inside {path}" for path in path_to(dirname(watcher.key)))]
+        for label in labels:
+            self.waiting.setdefault(label, {})[watcher] = None
         try:
             await watcher.woken.wait()
         finally:
-            self.waiting[watcher.key].remove(watcher)
-            if not self.waiting[watcher.key]:
-                del self.waiting[watcher.key]
+            for label in labels:
+                del self.waiting[label][watcher]
+                if not self.waiting[label]:
+                    del self.waiting[label]
         if not watcher.event:
             raise EtcdError(401, "The event in requested index is outdated and cleared", "")
         return watcher.event
 
     def notify(self, event: Event) -> None:
         """Hand a change to the watchers that it concerns."""
-        keys = list(self.waiting) if deletes_directory(event) else path_to(event.node.key)
-        for key in keys:
-            for watcher in self.waiting.get(key, ()):
+        labels = path_to(event.node.key)
+        if deletes_directory(event):
+            labels.append(f"inside {event.node.key}")
+        for label in labels:
+            for watcher in self.waiting.get(label, ()):
                 if not watcher.woken.is_set() and concerns(event, watcher):
                     watcher.event = event
                     watcher.woken.set()
 
     def interrupt(self) -> None:
         """Wake all watchers, because a snapshot has skipped changes that they may have to see."""
-        for watchers in self.waiting.values():
-            for watcher in watchers:
-                watcher.woken.set()
+        for watcher in self.waiting.get("inside /", ()):
+            watcher.woken.set()
 
 
 def concerns(event: Event, watcher: Watcher) -> bool:
