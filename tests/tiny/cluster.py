@@ -29,22 +29,29 @@ class TinyMember:
         self.name, self.data, self.log = name, folder / name, folder / f"{name}.log"
         self.port, self.peer_port = free_ports(2)
         self.url, self.peer_url = url_of(self.port), url_of(self.peer_port)
+        self.process = None
 
-    def start(self, cluster: str, *options: str):
+    def start(self, cluster: str, *options: str, program=TINY):
         flags = [f"--name={self.name}", f"--data-dir={self.data}", f"--initial-cluster={cluster}"]
-        command = [*TINY, *flags, f"--listen-client-urls={self.url}", "--trace", *options]
+        command = [*program, *flags, f"--listen-client-urls={self.url}", "--trace", *options]
         with self.log.open("wb") as log:
             self.process = subprocess.Popen(command, stdout=log, stderr=log)
 
     def kill(self):
-        self.process.kill()
-        self.process.wait()
+        if self.process:
+            self.process.kill()
+            self.process.wait()
+
+    close = kill
 
     def output(self) -> str:
         return self.log.read_text()
 
     def request(self, method, key, body=None, timeout=TIMEOUT_S):
         return request(self.port, method, f"/v2/keys{key}", body, timeout)
+
+    def members(self):
+        return request(self.port, "GET", "/v2/members")[1]["members"]
 
     def put(self, key, value):
         """Retry after a timeout: a busy machine can cause an election."""
@@ -82,6 +89,11 @@ class TinyCluster:
             member.start(self.flag, *self.options)
         for member in members:
             member.wait_until_serving()
+
+    def wait_until_published(self):
+        """Wait until every member knows that every other has started."""
+        for member in self.members:
+            wait_until(lambda one=member: all(each["name"] for each in one.members()))
 
     def leader(self) -> TinyMember:
         """The member that won the latest election."""

@@ -1,16 +1,19 @@
 """Real members that are added, removed and restored."""
 
 import json
+import re
 import shutil
 import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import contextmanager, suppress
+from contextlib import closing, contextmanager, suppress
 from http.client import HTTPException
 from itertools import count
 from threading import Event
 
-from tests.support.processes import free_port_range, url_of
+import pytest
+
+from tests.support.processes import free_port_range, free_url, url_of
 from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.cluster import TINY, TinyCluster, TinyMember, request
 from tests.tiny.test_v3_server import etcdctl
@@ -20,8 +23,7 @@ REMOVED = "has been permanently removed"
 
 def listed(member):
     """The members' IDs, by peer URL."""
-    members = request(member.port, "GET", "/v2/members")[1]["members"]
-    return {each["peerURLs"][0]: each["id"] for each in members}
+    return {each["peerURLs"][0]: each["id"] for each in member.members()}
 
 
 def add(member, new):
@@ -130,7 +132,6 @@ def test_a_restored_member_refuses_an_old_one_and_keeps_v3_data(tmp_path):
         first.kill()
         assert "already has data" in restore(cluster, first, file, "--v3").stderr
         shutil.rmtree(first.data)
-        assert "Add --v3" in restore(cluster, first, file).stderr
         assert restore(cluster, first, file, "--v3").returncode == 0
         first.start(cluster.flag, "--v3")
         for member in cluster.members:
@@ -143,12 +144,13 @@ def test_a_restored_member_refuses_an_old_one_and_keeps_v3_data(tmp_path):
         assert etcdctl(second, "get", "", "--prefix").out == "kept\n1\n"
         assert "keys([kept])" in etcdctl(second, "lease", "timetolive", lease, "--keys").out
 
+        cluster.wait_until_published()
         second.kill()  # to restore it again would erase its votes
         shutil.rmtree(second.data)
         restore(cluster, second, file, "--v3")
         second.start(cluster.flag, "--v3")
         assert second.process.wait(TIMEOUT_S) == 1
-        assert "has already run from this backup" in second.output()
+        assert "already been bootstrapped" in second.output()
 
 
 def test_a_member_that_was_never_added_is_told_so(tmp_path):
@@ -163,7 +165,7 @@ def test_a_member_that_was_never_added_is_told_so(tmp_path):
 def test_a_wrong_method_at_the_peer_port_stops_no_member(tmp_path):
     with TinyCluster(tmp_path, size=1) as cluster:
         (member,) = cluster.members
-        for target in "/report", "/gossip":
+        for target in "/members", "/raft":
             assert request(member.peer_port, "CONNECT", target)[0] == 400
         member.put("/alive", "yes")
 
@@ -177,85 +179,184 @@ def test_a_restart_with_a_shorter_list_of_members_lowers_no_quorum(tmp_path):
         assert listed(first).keys() == {first.peer_url, second.peer_url}
         first.kill()
         first.start(f"other={first.peer_url}", "--name=other")
-        assert first.process.wait(TIMEOUT_S) == 1
-        assert "--name m1" in first.output()
+        first.wait_until_serving()  # as in etcd, a name is only a label
+        wait_until(lambda: {each["name"] for each in second.members()} == {"other", "m2"})
 
 
 def test_a_new_disk_with_other_files_is_no_wal(tmp_path):
     with TinyCluster(tmp_path, size=2) as cluster:
         member = cluster.members[0]
+        cluster.wait_until_published()
         member.kill()
         shutil.rmtree(member.data)
         (member.data / "lost+found").mkdir(parents=True)
         (member.data / "README").write_text("A new disk")
         member.start(cluster.flag)
         assert member.process.wait(TIMEOUT_S) == 1
-        assert "has no WAL" in member.output()
+        assert "already been bootstrapped" in member.output()
 
 
-def test_a_member_that_joins_without_v3_is_told_before_it_has_data(tmp_path):
+def test_a_member_that_joins_without_v3_stores_v3_data_all_the_same(tmp_path):
     with TinyCluster(tmp_path, size=1, options=["--v3"]) as cluster:
-        new = TinyMember(tmp_path, "m2")
-        assert add(cluster.members[0], new)[0] == 201
-        new.start(f"{cluster.flag},m2={new.peer_url}", "--initial-cluster-state=existing")
-        assert new.process.wait(TIMEOUT_S) == 1
-        assert "with --v3" in new.output()
-        assert not new.data.exists()
-
-
-@contextmanager
-def whole_cluster(founder, directory):
-    """Run the command without --name, and yield a function that reads its output."""
-    log = founder.log
-    command = [*TINY, f"--initial-cluster=m1={founder.peer_url}", f"--data-dir={directory}"]
-    with log.open("wb") as file, subprocess.Popen(command, stdout=file, stderr=file) as process:
-        try:
-            wait_until(lambda: "m1 serves clients" in log.read_text(), log.read_text)
-            yield log.read_text
-        finally:
-            process.terminate()
-
-
-def test_one_command_restarts_an_added_member_which_takes_over_no_other_cluster(tmp_path):
-    founder, new = TinyMember(tmp_path, "m1"), TinyMember(tmp_path / "old", "m2")
-    port = free_port_range(4)  # without flags, a client port is the peer port - 1
-    for member, first in (founder, port), (new, port + 2):
-        member.port, member.url, member.peer_url = first, url_of(first), url_of(first + 1)
-    flags = f"m1={founder.peer_url},m2={new.peer_url}", "--initial-cluster-state=existing"
-    with whole_cluster(founder, tmp_path / "old"):
-        founder.put("/old", "1")
-        assert add(founder, new)[0] == 201
-        new.start(*flags)
-        try:
-            new.wait_until_serving()
-        finally:
-            new.kill()
-    with whole_cluster(founder, tmp_path / "old"):
-        founder.put("/old", "2")  # this needs both
-    new.start(*flags)
-    try:
-        with whole_cluster(founder, tmp_path / "new") as output:
-            wait_until(lambda: "ID mismatch" in output(), output)
-            assert founder.request("GET", "/old?quorum=true")[0] == 404
-    finally:
+        (first,), new = cluster.members, TinyMember(tmp_path, "m2")
+        etcdctl(first, "put", "a", "1")
+        assert add(first, new)[0] == 201
+        cluster.members.append(new)
+        cluster.flag += f",m2={new.peer_url}"
+        new.start(cluster.flag)  # it needs no --initial-cluster-state either
+        new.wait_until_serving()
         new.kill()
+        cluster.start(new)
+        wait_until(lambda: etcdctl(new, "get", "a").out == "a\n1\n")
+
+
+def test_a_member_that_joins_with_a_token_is_told_which_flag_it_lacks(tmp_path):
+    with TinyCluster(tmp_path, size=1, options=["--initial-cluster-token=t"]) as cluster:
+        (first,), new = cluster.members, TinyMember(tmp_path, "m2")
+        assert add(first, new)[0] == 201
+        cluster.members.append(new)
+        cluster.flag += f",m2={new.peer_url}"
+        new.start(cluster.flag, *cluster.options)
+        assert new.process.wait(TIMEOUT_S) == 1
+        assert "--initial-cluster-state existing" in new.output()
+        new.start(cluster.flag, *cluster.options, "--initial-cluster-state=existing")
+        new.wait_until_serving()
 
 
 def test_members_with_different_tokens_refuse_each_other(tmp_path):
     cluster = TinyCluster(tmp_path, size=2)
     first, second = cluster.members
-    first.start(cluster.flag, "--initial-cluster-token=another")
-    second.start(cluster.flag)
-    try:
+    with closing(first), closing(second):
+        first.start(cluster.flag, "--initial-cluster-token=another")
+        first.wait_until_listening()
+        second.start(cluster.flag, "--initial-cluster-token=this")
+        assert second.process.wait(TIMEOUT_S) == 1
+        assert "the same --initial-cluster and token" in second.output()
+
+        first.kill()  # now nobody can warn the second
+        second.data = tmp_path / "elsewhere"
+        second.start(cluster.flag)
+        second.wait_until_listening()
+        first.start(cluster.flag)
         wait_until(lambda: all("ID mismatch" in member.output() for member in cluster.members))
-    finally:
-        cluster.__exit__()
     assert "becomes leader" not in first.output() + second.output()
 
 
-def test_directories_without_an_id_form_their_cluster_on_other_ports(tmp_path):
-    with TinyCluster(tmp_path, size=2) as cluster:
-        cluster.members[0].put("/a", "1")
-    (cluster.members[0].data / "identity.json").unlink()
-    with TinyCluster(tmp_path, size=2, options=["--initial-cluster-token=ignored"]) as moved:
-        assert moved.members[0].request("GET", "/a")[1]["node"]["value"] == "1"
+# --- The command without --name ---
+
+
+def launched_member(folder, name):
+    """Without flags, a client port is the peer port - 1."""
+    member = TinyMember(folder, name)
+    member.port = free_port_range(2)
+    member.peer_port = member.port + 1
+    member.url, member.peer_url = url_of(member.port), url_of(member.peer_port)
+    return member
+
+
+@contextmanager
+def whole_cluster(folder, founders, running=()):
+    """Run the command, and yield a function that reads its output."""
+    log = folder.with_suffix(".log")
+    flag = ",".join(f"{member.name}={member.peer_url}" for member in founders)
+    command = [*TINY, f"--initial-cluster={flag}", f"--data-dir={folder}"]
+    with log.open("wb") as file, subprocess.Popen(command, stdout=file, stderr=file) as process:
+        try:
+            lines = [f"{each.name} serves clients at {each.url}" for each in running or founders]
+            wait_until(lambda: all(line in log.read_text() for line in lines), log.read_text)
+            yield log.read_text
+        finally:
+            process.terminate()
+
+
+def join(new, through):
+    wait_until(lambda: add(through, new)[0] in (201, 409))
+    flag = f"{through.name}={through.peer_url},{new.name}={new.peer_url}"
+    new.start(flag, "--initial-cluster-state=existing")
+    new.wait_until_serving()
+
+
+def test_one_command_restarts_an_added_member_which_takes_over_no_other_cluster(tmp_path):
+    old = tmp_path / "old"
+    founder, new = launched_member(old, "m1"), launched_member(old, "m2")
+    with whole_cluster(old, [founder]), closing(new):
+        founder.put("/old", "1")
+        join(new, founder)
+    with whole_cluster(old, [founder], running=[founder, new]):
+        founder.put("/old", "2")  # this needs both
+    new.start(f"m2={new.peer_url}")
+    with closing(new), whole_cluster(tmp_path / "new", [founder]) as output:
+        wait_until(lambda: "ID mismatch" in output(), output)
+        assert founder.request("GET", "/old?quorum=true")[0] == 404
+
+
+def test_one_command_founds_no_second_cluster_once_the_founders_are_replaced(tmp_path):
+    folder = tmp_path / "data"
+    founder, heir = launched_member(folder, "m1"), launched_member(folder, "m4")
+    with whole_cluster(folder, [founder]) as output, closing(heir):
+        founder.put("/a", "1")
+        join(heir, founder)
+        remove(heir, founder)
+        wait_until(lambda: "all members have exited" in output(), output)
+        assert "To restart it" not in output()
+    shutil.rmtree(founder.data)
+    with whole_cluster(folder, [founder], running=[heir]) as output:
+        assert heir.request("GET", "/a")[1]["node"]["value"] == "1"
+        heir.put("/a", "2")
+    assert "m1" not in output().replace(str(folder), "")
+    assert not founder.data.exists()
+
+
+def test_one_command_restarts_a_replacement_at_its_own_port_and_says_so(tmp_path):
+    folder = tmp_path / "data"
+    first, old, new = (launched_member(folder, name) for name in ("m1", "m2", "m2"))
+    with whole_cluster(folder, [first, old]) as output, closing(new):
+        remove(first, old)
+        wait_until(lambda: REMOVED in output(), output)
+        shutil.rmtree(old.data)
+        join(new, first)
+    with whole_cluster(folder, [first, old], running=[first, new]) as output:
+        new.put("/a", "1")  # this needs both
+        assert listed(first).keys() == {first.peer_url, new.peer_url}
+        assert f"m2 stays at {new.peer_url}" in output()
+
+
+@pytest.mark.parametrize("is_beside", [False, True], ids=["elsewhere", "beside"])
+def test_a_new_cluster_does_not_adopt_the_members_of_an_old_one(tmp_path, is_beside):
+    """Both were started one by one, with the default token."""
+    with TinyCluster(tmp_path, size=1 if is_beside else 2) as cluster:
+        first = cluster.members[0]
+        if is_beside:  # the flags are the same, and so are the IDs
+            cluster.members.append(TinyMember(tmp_path, "m2"))
+            join(cluster.members[1], first)
+        cluster.wait_until_published()
+        first.kill()
+        shutil.rmtree(first.data)
+        if not is_beside:
+            first.data = tmp_path / "elsewhere"
+        first.start(f"m1={first.peer_url}")
+        if is_beside:
+            assert first.process.wait(TIMEOUT_S) == 1
+            assert "already been bootstrapped" in first.output()
+        else:
+            wait_until(lambda: "ID mismatch" in first.output())
+            first.put("/a", "1")
+            assert listed(first).keys() == {first.peer_url}
+
+
+def test_no_flag_moves_a_member_but_the_command_that_it_prints_does(tmp_path):
+    with TinyCluster(tmp_path, size=1, options=["--v3"]) as cluster:
+        (member,) = cluster.members
+        member.put("/a", "1")
+        member.kill()
+        url = free_url()
+        member.start(f"m1={url}")
+        assert member.process.wait(TIMEOUT_S) == 1
+        advice = re.search("`etcdctl (member update .*)`", member.output())[1]
+        cluster.start(member)
+        assert etcdctl(member, *advice.split()).code == 0
+        member.kill()
+        member.start(f"m1={url}")
+        member.wait_until_serving()
+        assert listed(member).keys() == {url}
+        assert member.request("GET", "/a")[0] == 200
