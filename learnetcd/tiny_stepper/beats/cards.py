@@ -75,10 +75,10 @@ def _member(animation: Animation, state: State, world: World, diverges_at: int) 
         diverges_at=diverges_at,
     )
     if state.role == REMOVED or (world.rosters.has_removed(state.name) and not state.is_up):
-        return replace(member, role="follower" if state.is_up else "down", membership=REMOVED)
-    if state.cluster != world.rosters.cluster:
+        member = replace(member, role="follower" if state.is_up else "down", membership=REMOVED)
+    elif state.cluster != world.rosters.cluster:
         member = replace(member, membership="outside")
-    if state.is_new:
+    if state.is_new and not state.has_left:
         return replace(member, is_new=True)
     if state.timer:
         ticks_left, ticks = state.timer

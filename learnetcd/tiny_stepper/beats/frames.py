@@ -73,7 +73,8 @@ def draw(
         if machine.failure
     ]
     voters = tuple(IDS[name] for name in newest_roster(world.states))
-    has_led = frame.last_index > 0 or any(member.role == "leader" for member in members)
+    first = int(world.sources.is_whole)  # the first snapshot needs no leader
+    has_led = frame.last_index > first or any(member.role == "leader" for member in members)
     return replace(
         frame,
         empty_meter=None if has_led else empty_meter(len(voters), quorum),
@@ -88,7 +89,6 @@ def draw(
 
 def read_meters(step: Step, world: World) -> Iterator[model.Meter]:
     """The confirmations that each leader has counted for its v3 reads and renewals."""
-    voters = [IDS[name] for name in step.after]
     for own in step.by_member():
         count = own.confirmed or own.new.read_round
         if not (count and count.question and own.new.role == "leader"):
@@ -98,7 +98,7 @@ def read_meters(step: Step, world: World) -> Iterator[model.Meter]:
         meter = read_meter(
             IDS[own.name],
             own.name,
-            voters,
+            [IDS[name] for name in own.roster],
             answered,
             is_confirmed=bool(own.confirmed),
             subject=subject,

@@ -4,6 +4,7 @@ Each design has its own messages, so they are recognized by who sends them and w
 """
 
 from learnetcd.tiny_stepper.beats.step import Step
+from learnetcd.tiny_stepper.captions.words import CLUSTER_NOUNS
 from learnetcd.tiny_stepper.frames.drawing import message_kind_and_label
 from learnetcd.tiny_stepper.frames.v3_labels import question_name
 from learnetcd.tiny_stepper.simulation.world import Packet, World
@@ -13,7 +14,7 @@ def classify(packet: Packet, step: Step, world: World) -> None:
     """Fill in why a packet was sent in a step."""
     message = packet.message
     kind, _ = message_kind_and_label(message)
-    is_outside_raft = type(message.body).__name__ in ("Ping", "Pong", "Removed")
+    is_outside_raft = type(message.body).__name__ in CLUSTER_NOUNS
     if packet.is_planned or question_name(message.body) or is_outside_raft:
         return
     if kind == "other" and _is_confirming_a_read(world):

@@ -55,6 +55,8 @@ READ_REASON = (
 def describe_input(step: Step) -> Words:
     """Say what the member has taken from its inbox, and what that has changed."""
     words = _describe_input(step)
+    if step.effect == "timeout" and step.name not in step.roster:
+        words = words.given(f"{step.name} is not in its own roster, so its vote does not count.")
     is_counted = step.packet is not None and kind_of(step.packet) in ("ballot", "ack")
     if step.new.quorum and (is_counted or step.effect in ("timeout", "elected")):
         quorum = f"Your code's quorum is {step.new.quorum} of {len(step.roster)}."
@@ -236,6 +238,8 @@ def _durability(step: Step) -> str:
     """How the step's effect relates to the disk."""
     if step.sends_before_saving:
         return f"{step.name} has sent a promise that a power failure could still break."
+    if step.is_syncing and step.has_change_to_apply and not step.appended:
+        return f"{step.name} syncs its commit index before it applies a change of members."
     if step.is_syncing:  # an overwrite is not about the disk
         return "" if step.discarded else AWAITS_FSYNC.format(name=step.name)
     if step.effect == "snapshot" and step.new.durable.snapshot != step.new.log.snapshot:

@@ -40,6 +40,8 @@ QUESTION_NOUNS = {
     "ForwardLeasesReply": "a reply",
 }
 """The messages of `tiny/v3/messages.py`."""
+CLUSTER_NOUNS = {"Ping": "a ping", "Pong": "a reply", "Removed": "a notice of removal"}
+"""Those of `tiny/cluster/`."""
 ASKS = {
     "ConfirmLeader": "asks {} whether it still leads",
     "ForwardRead": "asks {} for a read index",
@@ -167,8 +169,8 @@ def noun(packet: Packet) -> str:
         return "a heartbeat reply"
     if question := QUESTION_NOUNS.get(question_name(packet.message.body)):
         return question
-    if label == "roster":
-        return "a roster"
+    if known := CLUSTER_NOUNS.get(type(packet.message.body).__name__):
+        return known
     return label if is_added(packet) else NOUNS.get(kind, "a forwarded request")
 
 

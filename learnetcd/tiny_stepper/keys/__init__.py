@@ -1,4 +1,4 @@
-"""Stepping the tree of `tiny/layers/`: directories, in-order keys and TTLs.
+"""Stepping the tree of `tiny/v2/`: directories, in-order keys and TTLs.
 
 Modules, in reading order: `prompt`, `etcdctl`, `captions`, `code`, `stories`.
 """

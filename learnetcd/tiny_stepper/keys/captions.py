@@ -34,8 +34,8 @@ IN_ORDER_RULE = (
     "choose the same name, and later keys sort after earlier ones."
 )
 CATCH_UP_RULE = (
-    "A quorum read, a change of members and a backup begin with `catch_up_with_log`. It puts a "
-    "read of / into the log: a member that has applied that has every earlier write."
+    "A quorum read and a change of members begin with `catch_up_with_log`. It puts a read of "
+    "/ into the log: a member that has applied that has every earlier write."
 )
 ERROR_RULES = {
     100: "A read, an update, a comparison or a delete needs a key that exists.",

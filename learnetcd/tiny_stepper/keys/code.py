@@ -1,4 +1,4 @@
-"""Which line of the tree's layers a step shows."""
+"""Which line of `tiny/v2/` a step shows."""
 
 from collections.abc import Sequence
 
@@ -7,16 +7,15 @@ from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 
-SYNC = (Landmark("propose_syncs", calls="commit"),)
+SYNC = (Landmark("propose_syncs", calls="submit"),)
 REQUEST = (
-    Landmark("handle_path", calls="commit"),
+    Landmark("handle_path", calls="submit"),
     Landmark("handle_path", calls="catch_up_with_log"),
     Landmark("handle_path", calls="render_listing"),
-    Landmark("watch", calls="wait"),
+    Landmark("wait", calls="wait"),
 )
 RESPONSE = (
-    Landmark("handle_client", calls="render_error"),
-    Landmark("send_event", calls="render_event"),
+    Landmark("handle", calls="render_error"),
     Landmark("handle_path", calls="respond"),
 )
 APPLY = (
@@ -35,7 +34,7 @@ APPLY = (
 
 
 def tree_call(step: Step, calls: Sequence[Call]) -> tuple[Call, int] | None:
-    """The call and the line that a step's caption is about, if that is in `layers/`."""
+    """The call and the line that a step's caption is about, if that is in `v2/`."""
     if step.failures or step.new.directories is None:
         return None
     landmarks: Sequence[Landmark] = ()
@@ -45,6 +44,6 @@ def tree_call(step: Step, calls: Sequence[Call]) -> tuple[Call, int] | None:
         landmarks = REQUEST if step.cause == "request" else RESPONSE
     elif step.effect == "commit":
         landmarks = APPLY
-    own = [call for call in reversed(calls) if file_name(call.path).startswith("layers/")]
+    own = [call for call in reversed(calls) if file_name(call.path).startswith("v2/")]
     found = ((call, landmark.line_in(call)) for landmark in landmarks for call in own)
     return next(((call, line) for call, line in found if line), None)

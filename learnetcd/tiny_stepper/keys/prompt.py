@@ -1,4 +1,4 @@
-"""The v2 commands for keys that the user can type after `$`. They need the layers.
+"""The v2 commands for keys that the user can type after `$`. They need `layers=True`.
 
 >>> parse_key_command(["mkdir", "/a", "--ttl", "5"]).options
 {'prevExist': 'false', 'dir': 'true', 'ttl': '5'}

@@ -1,4 +1,4 @@
-"""The scenarios of `layers/tree.py` and `keys.py`, and of the modules that they use."""
+"""The scenarios of `v2/tree.py` and `keys.py`, and of the modules that they use."""
 
 from collections.abc import Generator
 from dataclasses import replace

@@ -3,47 +3,51 @@
 from collections.abc import Iterable
 from typing import NamedTuple
 
+from learnetcd.tiny.raft import CHANGE
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.captions.clients import describe_request, describe_response
+from learnetcd.tiny_stepper.captions.steps import with_earlier_arrival, with_lost_sends
 from learnetcd.tiny_stepper.captions.words import (
     Statement,
     Words,
+    arrival_template,
+    command_noun,
     listed,
     members,
+    name_message,
     writes_among,
     writes_text,
 )
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.simulation.client import Request
-from learnetcd.tiny_stepper.simulation.rosters import REMOVED
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.facts.meters import majority
-from learnetcd.view_model.model.sentence import Sentence, Suggestion, compose
+from learnetcd.view_model.model.sentence import Sentence, Suggestion, Value, compose
 
-MEMBERSHIP = "layers/membership.py"
-GOSSIP = "layers/gossip.py"
-MEMBERS = "layers/members.py"
-BACKUP = "layers/backup.py"
+MEMBERS = "cluster/members.py"
+BACKUP = "cluster/backup.py"
+TRANSPORT = "cluster/transport.py"
 
 CHANGE_RULE = (
-    "The old roster commits a change, and each member switches when it learns of that. "
+    "The old roster commits a change, and each member switches when it applies that. "
     "Meanwhile, two rosters are in use. They differ by one member, so their majorities overlap."
 )
-GOSSIP_RULE = (
-    "Members show each other their rosters, and both keep the later one. That reaches a member "
-    "that the log cannot. Before a change, the replies also show who is up."
+ONE_CHANGE_RULE = (
+    "A leader appends a change only once the previous one is committed. Rosters that differ by "
+    "two members could elect two leaders. Nobody tells the client, whose request times out."
 )
-LEAVING_RULE = (
-    "A removed member stays until a second change is committed. That proves to the others, even "
-    "after a crash, that they no longer need its vote."
+PING_RULE = "A member first checks who is up, because a change that loses the quorum is final."
+REMOVED_RULE = (
+    "A removed member may have missed its removal, so its peers answer any message with the news. "
+    "It stops only on their word, which shows that they no longer need its vote."
 )
 OPERATIONS = {
-    "member list": ("handle_client", "A member lists its own roster, which may be behind."),
+    "member list": ("handle", "A member lists its own roster, which may be behind."),
     "member add": ("add", "A member first catches up with the log, and checks that all are up."),
     "member remove": ("remove", "A majority of the remaining members must be up."),
-    "cluster-health": ("handle_client", "etcdctl asks each member in turn for a quorum read."),
-    "backup": ("backup", "A member first catches up with the log, and then copies its store."),
+    "cluster-health": ("handle", "etcdctl asks each member in turn for a quorum read."),
+    "backup": ("take", "A member waits up to a second to catch up, and then copies its store."),
 }
 """The function that begins each operation, and its rule."""
 
@@ -76,13 +80,13 @@ def explain(step: Step) -> Explanation | None:
         return _first_start(step)
     if step.old.is_up and step.new.has_left:
         caption = compose("{who} has been removed, and its process ends.", who=members(step.name))
-        words = Words(caption, LEAVING_RULE, f"{step.name} leaves", "membership")
-        return Explanation(words, MEMBERS, Landmark("serve", calls="cancel"))
-    if not (step.old.roster and step.old.is_up and step.new.is_up) or step.is_queued:
+        words = Words(caption, REMOVED_RULE, f"{step.name} leaves", "membership")
+        return Explanation(words, "etcd.py", Landmark("run", calls="cancel"))
+    if not (step.new.roster and step.old.is_up and step.new.is_up) or step.is_queued:
         return None
-    if step.old.roster_changes != step.new.roster_changes:
+    if step.old.roster != step.new.roster:
         return _adoption(step)
-    return None
+    return _refused_change(step) or _outside_raft(step)
 
 
 def _operation(step: Step, request: Request) -> Explanation:
@@ -103,7 +107,7 @@ def _operation(step: Step, request: Request) -> Explanation:
 
 def _first_start(step: Step) -> Explanation:
     caption = compose("{who} starts with an empty log.", who=members(step.name))
-    rule = "A new member gets its name and the roster from the others, and its log from the leader."
+    rule = "A new member asks the others for its ID. The roster comes with the leader's log."
     return Explanation(Words(caption, rule, f"{step.name} starts", "restart"))
 
 
@@ -111,11 +115,11 @@ def _restore(step: Step) -> Explanation:
     restored = [name for name, new in step.after.items() if new.cluster == step.new.cluster]
     template = "{who} {who:get} the backup as a snapshot, on a new disk and in a new cluster."
     rule = (
-        "A backup has only the store: no log, no votes and no roster. Whatever was written after "
-        "it is gone. The new cluster has a new ID, so that no old member can take part."
+        "A backup has no log and no votes, and whatever was written after it is gone. The new "
+        "cluster has a new ID, so that no old member can take part."
     )
     words = Words(compose(template, who=members(*restored)), rule, "restore", "backup")
-    return Explanation(words, BACKUP, Landmark("restore"))
+    return Explanation(words, "cluster/bootstrap.py", Landmark("found"))
 
 
 def _adoption(step: Step) -> Explanation:
@@ -125,23 +129,76 @@ def _adoption(step: Step) -> Explanation:
     removed = [name for name in old if name not in new]
     changes = [f"adds {listed(added)}"] if added else []
     changes += [f"removes {listed(removed)}"] if removed else []
-    verb = "commit" if step.committed and step.old.role == "leader" else "adopt"
-    template = f"{{who}} {{who:{verb}}} the roster that {' and '.join(changes)}."
-    rule = CHANGE_RULE
-    if not changes:
-        template = "{who} {who:learn} that the removal is complete."
-        if verb == "commit":
-            template = "{who} commits a second change, which completes the removal."
-        rule = LEAVING_RULE
+    template = f"{{who}} {{who:adopt}} the roster that {' and '.join(changes)}."
+    if not old:
+        template = f"{{who}} {{who:learn}} the roster from the snapshot: {listed(new)}."
     elif step.name in removed:
-        ending = "steps down" if step.old.role == "leader" else "no longer votes"
-        template += f" It {ending}." if step.new.role == REMOVED else ""
-    else:
+        template += " It steps down." if step.old.role == "leader" != step.new.role else ""
+    elif step.name in new:
         template += f" The quorum is now {step.new.quorum or majority(len(new))} of {len(new)}."
     statement = Statement("membership", template, {})
-    words = Words(statement.about(step.name), rule, "new roster", "membership", statement)
-    if step.installs_snapshot:
-        words = words.given("The roster has arrived in a snapshot.")
+    words = Words(statement.about(step.name), CHANGE_RULE, "new roster", "membership", statement)
+    if step.restores_store:
+        words = words.given("The roster has arrived in a snapshot." if old else "")
+    elif step.cause == "fsync":
+        words = words.given(
+            f"{step.name} has first synced its commit index, so no crash can undo this."
+        )
     if writes := writes_among(step.applied):
         words = words.given(f"{step.name} also applies {writes_text(writes)}.")
-    return Explanation(words, MEMBERSHIP, Landmark("adopt", assigns="quorum"))
+    return Explanation(words, "raft.py", Landmark("set_voters", assigns="quorum"))
+
+
+def _refused_change(step: Step) -> Explanation | None:
+    """A leader has not appended a change, or a member has applied one that its roster refuses."""
+    who = members(step.name)
+    applied = [entry for entry in step.applied if entry.command.startswith(CHANGE)]
+    if len(applied) == 1 and not writes_among(step.applied):  # two might cancel out
+        template = "{who} {who:apply} {entry}, but the roster refuses it, and stays as it is."
+        statement = Statement("membership", template, {}, entries=applied)
+        rule = "A change is checked when it is applied, so all members reach the same verdict."
+        words = Words(statement.about(step.name), rule, "", "membership", statement)
+        return Explanation(words, "cluster/roster.py", Landmark(calls="RefusedError"))
+    command = step.gate.command if step.gate else ""
+    if step.packet and step.received and step.packet.message.term == step.old.term:
+        command = vars(step.packet.message.body).get("command", "")
+    uncommitted = (entry for entry in step.old.log.entries if entry.index > step.old.commit_index)
+    pending = [entry.index for entry in uncommitted if entry.command.startswith(CHANGE)]
+    if command.startswith(CHANGE) and step.new.role == "leader" and pending and not step.appended:
+        template = "{who} drops {change}, because the change in entry {index} is not committed yet."
+        caption = compose(template, who=who, change=command_noun(command), index=pending[0])
+        words = Words(caption, ONE_CHANGE_RULE, topic="membership")
+        landmark = Landmark("propose", calls="changes_after")
+        return Explanation(with_earlier_arrival(words, step), "raft.py", landmark)
+    return None
+
+
+def _outside_raft(step: Step) -> Explanation | None:
+    """A member has taken a message that its Raft never sees."""
+    packet = step.packet
+    if packet is None or step.cause != "message" or step.effect:
+        return None
+    sender, kind = packet.message.sender, type(packet.message.body).__name__
+    replies = [type(one.message.body).__name__ for one in step.shown]
+    file, landmark = TRANSPORT, Landmark("admits", calls="send")
+    if step.after[sender].cluster != step.new.cluster and not replies:
+        template = "{who} refuses {message}, which is from another cluster."
+        rule = "After a restore, two logs can have the same indexes and terms, but other entries."
+        landmark = Landmark("admits", calls="trace")
+    elif replies == ["Removed"]:
+        template = "{who} ignores {message}, and replies that {sender} has been removed."
+        rule = REMOVED_RULE
+    elif kind == "Removed":
+        template = "{sender} tells {who} that {who} has been removed."
+        rule, landmark = REMOVED_RULE, Landmark("admits", calls="set")
+    elif replies == ["Pong"]:
+        template, rule = arrival_template(step) + ", and {who} replies that it is up.", PING_RULE
+        file, landmark = "etcd.py", Landmark("receive", calls="Pong")
+    elif kind == "Pong":
+        template, rule = arrival_template(step) + ", which shows that {sender} is up.", PING_RULE
+        file, landmark = "cluster/peers.py", Landmark("receive")
+    else:
+        return None
+    values: dict[str, Value] = {"message": name_message(packet), "sender": members(sender)}
+    words = Words(compose(template, who=members(step.name), **values), rule)
+    return Explanation(with_lost_sends(with_earlier_arrival(words, step), step), file, landmark)

@@ -10,6 +10,7 @@ import h11
 import trio
 
 from learnetcd.errors import UserError
+from learnetcd.tiny.process.upgrade import convert_backup
 from learnetcd.tiny.raft import CHANGE
 from learnetcd.tiny_stepper.loading.modules import client_url
 from learnetcd.tiny_stepper.loading.sources import MAX_SIZE
@@ -41,7 +42,7 @@ async def serve_operation(machine: Machine, request: Request) -> None:
         (response,) = error.args
     except h11.ProtocolError, ValueError, LookupError, TypeError:
         response = Response("unknown", "malformed response")
-    calls = [call for call in machine.activity.calls if call.function.startswith("handle_")]
+    calls = [call for call in machine.activity.calls if call.function.startswith("handle")]
     await machine.wait_at("response", request=request, calls=calls)
     if machine.is_caller_alive():
         request.response = response
@@ -49,10 +50,10 @@ async def serve_operation(machine: Machine, request: Request) -> None:
 
 def check_backup(text: str) -> str:
     """Return the state in a backup, or raise `UserError`."""
-    with suppress(ValueError, RecursionError):
+    with suppress(ValueError, TypeError, RecursionError):
         match json.loads(text):
             case {"data": str(data), "crc32": checksum} if checksum == crc32(data.encode()):
-                return data
+                return convert_backup(data)
     raise UserError("Expected what `backup()` has returned, but this is damaged or something else.")
 
 

@@ -1,4 +1,4 @@
-"""The scenarios of `layers/membership.py`, `gossip.py` and `backup.py`."""
+"""The scenarios of `tiny/cluster/`."""
 
 from collections.abc import Generator
 
@@ -7,13 +7,10 @@ from learnetcd.tiny_stepper.loading.modules import peer_url
 from learnetcd.tiny_stepper.scenarios.driver import (
     ELECTION_MS,
     Driver,
-    ScenarioSkippedError,
     Script,
     require,
 )
 from learnetcd.tiny_stepper.simulation.client import Request, Response
-
-CANNOT_CHANGE = "to change the members, your Raft needs"
 
 
 def join(driver: Driver) -> Script:
@@ -40,7 +37,7 @@ def join(driver: Driver) -> Script:
 
 
 def removed_leader(driver: Driver) -> Script:
-    """A leader commits its own removal, steps down, and leaves once it has a successor."""
+    """A leader commits its own removal, and steps down. It stops once a peer knows of that."""
     yield from driver.elect()
     old = driver.moment.leader
     removal = yield from _send(driver, operate("member remove", old, old, old))
@@ -49,13 +46,13 @@ def removed_leader(driver: Driver) -> Script:
     )
     is_listed = old in driver.moment.states[old].roster
     require(is_listed or driver.moment.leader != old, f"{old} has been removed, but still leads.")
-    yield from _finish(driver, removal)
+    yield from driver.wait_for(removal)
     yield from _see_off(driver, old)
     yield from driver.put("x", "1")
 
 
 def missed_removal(driver: Driver) -> Script:
-    """A member that was removed while it was down campaigns in vain, until gossip tells it."""
+    """A member that was removed while it was down campaigns in vain, until a peer tells it."""
     yield from driver.elect()
     leader, old = driver.moment.leader, driver.followers[0]
     yield from driver.crash(old)
@@ -67,19 +64,19 @@ def missed_removal(driver: Driver) -> Script:
 
 
 def rival_changes(driver: Driver) -> Script:
-    """Two members each add another at the same time. Only the first change takes effect."""
+    """Two members each add another at the same time. The leader drops the second change."""
     yield from driver.elect()
     requests = []
     for name, member in zip(("red", "blue"), driver.followers, strict=True):
         requests.append((yield from _send(driver, _addition(name, member))))
     for request in requests:
-        yield from _finish(driver, request)
+        yield from driver.wait_for(request)
     added = sum(driver.response(request).state == "ok" for request in requests)
-    require(added == 1, f"{added} of two changes to the same roster succeeded. Expected one.")
+    require(added == 1, f"{added} of two simultaneous changes succeeded. Expected one.")
 
 
 def removal_crash(driver: Driver) -> Script:
-    """Two members shrink to one, which forgets its commit index as soon as it is alone."""
+    """Two members shrink to one, which loses power. It must remember that it is alone."""
     yield from driver.elect()
     leader = driver.moment.leader
     (other,) = driver.moment.states.keys() - {leader}
@@ -119,15 +116,9 @@ def _send(driver: Driver, command: Command) -> Generator[Command, None, Request]
     return driver.moment.requests[-1]
 
 
-def _finish(driver: Driver, request: Request) -> Script:
-    yield from driver.wait_for(request)
-    if CANNOT_CHANGE in (text := driver.response(request).text):
-        raise ScenarioSkippedError(f"The leader refuses: {text}.")
-
-
 def _succeed(driver: Driver, command: Command) -> Generator[Command, None, Response]:
     request = yield from _send(driver, command)
-    yield from _finish(driver, request)
+    yield from driver.wait_for(request)
     response = driver.response(request)
     problem = response.text or "no response"
     require(response.state == "ok", f"`{request.label}` at {request.name} failed: {problem}.")
