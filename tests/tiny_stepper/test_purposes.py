@@ -13,7 +13,7 @@ from tests.tiny_stepper.copies import copy_with
 
 FILES = sorted(
     name
-    for name in released_texts().keys() - PROCESS_FILES - {"raft.py"}
+    for name in (released_texts().keys() - PROCESS_FILES - {"raft.py"}) | read_purposes().keys()
     if name.endswith(".py") and not name.endswith("__init__.py")
 )
 
@@ -43,6 +43,8 @@ def test_each_function_has_a_purpose_and_each_piece_is_in_its_code(file):
             "majority",
         ),
         ("v3/store.py", "        self.history.append(Event(new, old))\n", "", "but appends"),
+        ("etcd.py", "        self.membership.update_voters()\n", "", "when it is applied"),
+        ("state.py", "        self.tree.rebuild()\n", "", "index of directories"),
     ],
 )
 def test_an_edit_finds_the_purpose_of_its_line(file, old, new, words, tmp_path):

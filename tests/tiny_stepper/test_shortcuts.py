@@ -167,7 +167,7 @@ def test_a_folder_is_read_only_when_a_time_has_changed(tmp_path, monkeypatch):
 def test_the_first_file_of_an_empty_subfolder_is_noticed(tmp_path, monkeypatch):
     monkeypatch.setattr(watcher, "COARSE_TIME_S", 0)
     folder = copy_with(tmp_path, "raft.py", {})
-    layers = folder / "layers"
+    layers = folder / "v2"
     elsewhere = layers.rename(tmp_path / "elsewhere")
     layers.mkdir()
     watched = watcher.Watcher(folder)

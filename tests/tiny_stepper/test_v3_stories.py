@@ -47,9 +47,9 @@ EDITS = {
         "return True",
         "progress up to revision 2",
     ),
-    "slow-watcher": ("v3/member.py", "self.streams.save_events()", "pass", "a cancellation"),
+    "slow-watcher": ("etcd.py", "self.streams.save_events()", "pass", "a cancellation"),
     "batched-puts": ("v3/writes.py", "self.in_flight[request_id] = line", "pass", "timed out"),
-    "lost-requests": ("v3/peers.py", "+ RETRY_SECONDS", "+ 60", "timed out"),
+    "lost-requests": ("cluster/peers.py", "+ RETRY_SECONDS", "+ 60", "timed out"),
     "expiring-lease": ("v3/leases.py", " if isinstance(request, Renew)]", "]", "should get 0"),
     "revoked-lease": (
         "v3/store.py",

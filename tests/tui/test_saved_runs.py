@@ -111,7 +111,7 @@ def test_a_lease_keeps_its_id_even_if_the_code_would_draw_another(is_answered, t
     run = run_with_a_lease(is_answered=is_answered)
     write_run(run, tmp_path / "a.run")
     saved = read_run(tmp_path / "a.run")
-    folder = copy_with(tmp_path, "v3/member.py", {"randrange(1, 2**63)": "randrange(1, 99)"})
+    folder = copy_with(tmp_path, "etcd.py", {"randrange(1, 2**63)": "randrange(1, 99)"})
     opened = open_run(folder, **saved.settings)
     assert saved.play(opened) == ""
     assert opened.moment.responses == run.moment.responses

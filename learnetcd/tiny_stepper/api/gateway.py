@@ -4,7 +4,6 @@ Differs: a real member sorts a read itself, with `v3/order.py`. Here the same fu
 on its behalf, so an edit of that file has no effect.
 """
 
-from dataclasses import replace
 from typing import TYPE_CHECKING, Any
 
 import trio
@@ -78,7 +77,7 @@ class TinyCall:
         if is_watch and not self._run.moment.states[self._name].leader:
             raise RpcError(NO_LEADER)
         self._id = len(self._run.moment.requests) + 1
-        self._perform(v3_command(_widen(request), self._name, self._transport.name))
+        self._perform(v3_command(order.widen(request), self._name, self._transport.name))
         if is_watch:
             return b""
         await self._transport.wait_for(lambda: self._has_ended() and self._is_reachable(), deadline)
@@ -92,12 +91,8 @@ class TinyCall:
             return LeaseKeepAliveResponse(ResponseHeader(), request.id, TTL=0)
         if response.v3 is None:
             raise api.RequestError(api.TIMEOUT if response == TIMEOUT else response.text)
-        operations = [request]
-        if isinstance(request, api.Txn):
-            operations = request.success if response.v3.succeeded else request.failure
-        results = list(map(order.arrange, operations, response.v3.results, strict=False))
         header = ResponseHeader(revision=response.v3.revision)
-        return translation.from_response(message, replace(response.v3, results=results), header)
+        return translation.from_response(message, order.narrow(request, response.v3), header)
 
     def _has_ended(self) -> bool:
         return self._request.response.state != "waiting"
@@ -138,10 +133,3 @@ class TinyCall:
         is_leaderless = now_ms - self._led_until_ms > 1000 * LEADERLESS_SECONDS
         has_notices = len(self._request.notices) > self._notices_read
         return (has_notices or is_leaderless or self._has_ended()) and self._is_reachable()
-
-
-def _widen(request: Any) -> object:  # noqa: ANN401 (any request)
-    if not isinstance(request, api.Txn):
-        return order.widen(request)
-    branches = (list(map(order.widen, branch)) for branch in (request.success, request.failure))
-    return api.Txn(request.compares, *branches)

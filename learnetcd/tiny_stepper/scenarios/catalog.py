@@ -9,6 +9,7 @@ from functools import partial
 
 from learnetcd.errors import unknown_name_error
 from learnetcd.tiny_stepper.keys import stories as tree
+from learnetcd.tiny_stepper.loading.imports import WHOLE_FILES
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.members import stories as changes
 from learnetcd.tiny_stepper.scenarios import (
@@ -36,8 +37,8 @@ class Scenario:
     max_entries: int | None = None
     size: int = 3
     v3: bool = False
-    """Whether it needs the members of `v3/`."""
     layers: bool = False
+    """Whether it needs whole members, and for what: the v3 API, or the rest of v2."""
 
     def configure(self, sources: Sources) -> Sources:
         """The same code, with this scenario's cluster size and limits."""
@@ -138,9 +139,7 @@ TREE_STORIES = (
     Scenario("deadlines", "replace and restore TTLs", tree.changed_deadlines, size=1, layers=True),
 )
 """Directories, in-order keys and TTLs."""
-TREE_FILES = {
-    f"layers/{name}.py" for name in ("commands", "tree", "deadlines", "watches", "keys", "formats")
-}
+TREE_FILES = {name for name in WHOLE_FILES if not name.startswith(("v3/", "cluster/"))}
 
 MEMBER_STORIES = (
     Scenario("join", "add a fourth member", changes.join, layers=True),
@@ -153,7 +152,7 @@ MEMBER_STORIES = (
     Scenario("restore", "undo a mistake with a backup", changes.restore, layers=True),
 )
 """Changes of members, and a restore."""
-MEMBER_FILES = {f"layers/{name}.py" for name in ("membership", "gossip", "members", "backup")}
+MEMBER_FILES = {name for name in WHOLE_FILES if not name.startswith(("v3/", "v2/"))}
 
 LAB = "lab"
 """The name of the scenario that `from_lab` makes for the code at hand."""
@@ -195,7 +194,7 @@ PROJECTS = {
 
 
 def concerns_members(edited: set[str]) -> bool:
-    """Whether to run `MEMBER_STORIES`. A program of its own need not fit the layers."""
+    """Whether to run `MEMBER_STORIES`. A program of its own need not fit `cluster/`."""
     return bool(edited & MEMBER_FILES) or edited == {"raft.py"}
 
 

@@ -38,9 +38,9 @@ def describe_line(sources: Sources, change: Change) -> str:
         is_within = function.lineno <= line and code.startswith(" " * (function.col_offset + 1))
         if function.lineno == line or (is_within and change.line <= (function.end_lineno or 0)):
             place, docstring = name, ast.get_docstring(function) or ""
-    if file_name(change.path) in PROCESS_FILES and docstring:
-        return f"The job of `{place}`: {docstring.splitlines()[0]}"
     texts = read_purposes().get(file_name(change.path), {}).get(place, {})
+    if file_name(change.path) in PROCESS_FILES and docstring and not texts:
+        return f"The job of `{place}`: {docstring.splitlines()[0]}"
     for deleted in change.deleted:
         for piece, purpose in texts.items():
             if piece != OTHER_LINES and piece in deleted:

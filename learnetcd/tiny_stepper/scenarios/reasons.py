@@ -21,11 +21,16 @@ from learnetcd.tiny_stepper.loading.changes import Change
 from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.loading.sources import Sources
 from learnetcd.tiny_stepper.scenarios.purposes import describe_line, functions
+from learnetcd.util.edits import RELEASED
 
 Kind = Literal["harmless", "out of reach", "unknown"]
 
 FILE = Path(__file__).with_name("reasons.txt")
 ARROWS: dict[str, Kind] = {"->": "harmless", "!>": "out of reach"}
+MEMBERSHIP = re.compile(
+    r"set_voters|changes_after|(saved?|recover)_commit|Commit\b|CHANGE|propose: return|without_sync"
+)
+"""The statements of the core that only a whole member needs."""
 REORDERED = (
     "raft.py only queues its records and messages. The loop in member.py decides their order: "
     "it saves, and then sends."
@@ -84,9 +89,15 @@ def find_reason(sources: Sources, earlier: Sequence[Change] = ()) -> Reason:
     return Reason(find_purpose(sources, change))
 
 
+def edits_membership(sources: Sources) -> bool:
+    """Whether the core has an edit that only a change of members may reveal."""
+    compared = (_compare(sources, change) for change in sources.changes)
+    return any(MEMBERSHIP.search(one) for gone, added in compared for one in gone + added)
+
+
 def _compare(sources: Sources, change: Change) -> tuple[Counter[str], Counter[str]]:
     """The statements that a change has removed, and those that it has added."""
-    if file_name(change.path).startswith(("v3/", "layers/")):  # their classes have the listed names
+    if file_name(change.path) not in RELEASED:  # v3's `Store` has a listed name
         return Counter(), Counter()
     new = statements(sources.texts[change.path])
     try:

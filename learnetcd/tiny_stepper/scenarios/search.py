@@ -7,13 +7,14 @@ does little work each time that it is polled. It leaves out the random runs of `
 
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
+from dataclasses import replace
 from pathlib import Path
 
 from learnetcd.checks.tiny import editions
 from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.loading.changes import Change, view_of_changes
-from learnetcd.tiny_stepper.loading.imports import UNSIMULATED, file_name
+from learnetcd.tiny_stepper.loading.imports import UNSIMULATED, WHOLE_FILES, file_name
 from learnetcd.tiny_stepper.loading.sources import (
     FOLDER,
     Sources,
@@ -40,7 +41,7 @@ from learnetcd.tiny_stepper.scenarios.catalog import (
 )
 from learnetcd.tiny_stepper.scenarios.comparison import COMPARED_FILES, Comparison
 from learnetcd.tiny_stepper.scenarios.from_lab import LabSearch, describe_unrepeated
-from learnetcd.tiny_stepper.scenarios.reasons import find_reason, latest_change
+from learnetcd.tiny_stepper.scenarios.reasons import edits_membership, find_reason, latest_change
 from learnetcd.tiny_stepper.scenarios.trial import Trial
 from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd.util.debuggers import handling_breakpoints
@@ -48,7 +49,6 @@ from learnetcd.util.platforms import shell_command
 from learnetcd.view_model.code import CodeView
 
 FOR_REQUESTS = {"first-write", "forward", "deposed-leader", "store", "missed-delete", "snapshot"}
-LAYER_FILES = TREE_FILES | MEMBER_FILES
 V3_STORE = {"v3/api.py", "v3/store.py", "v3/watch.py"}
 """The files whose edits the comparison of v3 stores can show."""
 
@@ -64,10 +64,11 @@ STORIES_BY_FILE = {
     "v3/streams.py": WATCH_STORIES,
     "v3/writes.py": (*WRITE_STORIES, *_named("atomic-txn")),
     "v3/reads.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
-    "v3/peers.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
+    "cluster/peers.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
     "v3/messages.py": _named("lagging-read forwarded-renewal"),
     "v3/leases.py": (*_named("expiring-lease"), *LEASE_STORIES, *_named("lost-leader")),
-    "v3/member.py": _named(
+    "state.py": _named("restored-history"),
+    "etcd.py": _named(
         "atomic-txn expiring-lease restored-history slow-watcher retried-put batched-puts "
         "lagging-read deposed-read deposed-renewal"
     ),
@@ -86,9 +87,7 @@ def read_edit(watcher: Watcher) -> Sources:
     folder = watcher.folder or FOLDER
     edited = editions.edited_files(folder)
     sources = watcher.run.sources
-    if not sources.has_layers and edited & LAYER_FILES:
-        sources = with_changes(read_sources(folder, layers=True))
-    elif not sources.is_v3 and any(map(_is_v3, edited)):
+    if not sources.is_whole and edited.intersection(WHOLE_FILES):
         sources = with_changes(read_sources(folder, v3=True))
     return with_unsimulated(sources, folder, edited & UNSIMULATED)
 
@@ -136,14 +135,9 @@ class Search:
             files = editions.edited_files(copy)
             edited = files - UNSIMULATED
             stages = []
-            if edited & TREE_FILES:
-                stages.append(self._play(TREE_STORIES, self.sources))
-            if edited & MEMBER_FILES:
-                stages.append(self._play(MEMBER_STORIES, self.sources))
-            if not files or not all(map(_is_v3, edited - LAYER_FILES)):
+            if not files or edited.difference(WHOLE_FILES):
                 stages.append(self._search_v2(edited))
-            if any(map(_is_v3, edited)):
-                stages.append(self._search_v3(set(filter(_is_v3, edited)), copy))
+            stages.append(self._search_whole(edited, copy))
             for stage in *stages, self._make_exchanges(copy):
                 with suppress(UserError):  # the next save may have broken a file
                     for step in stage:
@@ -154,7 +148,7 @@ class Search:
 
     def _search_v2(self, edited: set[str]) -> Iterator[object]:
         sources = self.sources
-        if sources.is_v3 or sources.has_layers:
+        if sources.is_whole:
             sources = with_changes(read_sources(self._folder or FOLDER))
         yield from self._play(v2_scenarios_for(edited), sources)
         if "raft.py" in edited:
@@ -169,14 +163,20 @@ class Search:
             yield from comparison.play()
             yield from self._open(comparison.found)
 
-    def _search_v3(self, edited: set[str], copy: Path) -> Iterator[object]:
-        yield from self._play(v3_scenarios_for(edited), self.sources)
+    def _search_whole(self, edited: set[str], copy: Path) -> Iterator[object]:
+        stories = stories_for(edited)
+        if edits_membership(self.sources):
+            stories = list(dict.fromkeys([*stories, *MEMBER_STORIES]))
+        sources = self.sources
+        if stories and not sources.is_whole:
+            sources = with_changes(read_sources(self._folder or FOLDER, v3=True))
+        yield from self._play(stories, sources)
         if edited & V3_STORE:
             # Lazy: the tour needs no judge.
             from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
 
             self.progress = "random v3 requests"
-            comparison = StoreComparison(self.sources, copy)
+            comparison = StoreComparison(replace(sources, is_v3=True, has_layers=False), copy)
             yield from comparison.play()
             yield from self._open(comparison.found)
             self.problem = comparison.problem or self.problem
@@ -200,7 +200,8 @@ class Search:
             self.progress = f"{number} of {len(scenarios)}"
             self._tried += 1
             with suppress(UserError):  # like a skipped scenario, it neither passes nor fails
-                trial = Trial.unwatched(scenario, sources)
+                code = replace(sources, is_v3=scenario.v3, has_layers=scenario.layers)
+                trial = Trial.unwatched(scenario, code)
                 yield from trial.play()
                 self._passed += trial.verdict.outcome == "passed"
                 if trial.verdict.outcome == "failed":
@@ -232,14 +233,20 @@ def v2_scenarios_for(edited: set[str]) -> list[Scenario]:
     return [each for each in SCENARIOS if each.name in FOR_REQUESTS or not is_narrow]
 
 
+def stories_for(edited: set[str]) -> list[Scenario]:
+    """The scenarios of whole members that can show an edit of these files."""
+    stories = v3_scenarios_for(edited)
+    if edited & TREE_FILES:
+        stories += TREE_STORIES
+    if edited & MEMBER_FILES:
+        stories += MEMBER_STORIES
+    return stories
+
+
 def v3_scenarios_for(edited: set[str]) -> list[Scenario]:
-    """The stories that can show an edit of these files."""
+    """Those of them that use the v3 API."""
     stories = [each for file in sorted(edited) for each in STORIES_BY_FILE.get(file, ())]
     return list(dict.fromkeys(stories))
-
-
-def _is_v3(name: str) -> bool:
-    return name.startswith("v3/")
 
 
 @contextmanager
