@@ -3,7 +3,6 @@
 import ast
 import json
 import re
-import shutil
 import subprocess
 import sys
 from random import Random
@@ -12,7 +11,6 @@ from types import ModuleType
 
 import pytest
 
-from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.syntax import code_of
@@ -231,6 +229,7 @@ def test_a_folder_of_version_0_7_gets_the_answer_that_it_left_out(raft, tmp_path
     answers = {VOTE: written(SHAPES[0], VOTE, 1)}
     state = {"answers": answers, "checksums": {"store.py": folder.checksum(old_store)}}
     raft.with_name(".answers.json").write_text(json.dumps(state))
+    raft.with_name(".release.json").unlink()
     my_etcd.build(tmp_path, {})
     assert result_of(raft, VOTE) == 1
     assert b"# My inputs" in raft.read_bytes()
@@ -313,37 +312,3 @@ def test_a_stub_can_be_pasted_into_its_class(id_, raft):
     heading = f"class {exercise.class_name}:\n"
     edit(path, heading, f"{heading}{indent(method, '    ')}\n")
     assert hasattr(load(path), exercise.class_name)
-
-
-def remove_v3(directory):
-    """Make a copy what it was before the tiny edition had the v3 API."""
-    shutil.rmtree(directory / "v3")
-    edit(directory / "member.py", "        store: Store | None = None,\n", "")
-    edit(directory / "member.py", "store or Store()", "Store()")
-
-
-@pytest.mark.parametrize("newline", [b"\n", b"\r\n"])
-def test_a_copy_without_v3_gains_it_and_keeps_its_edits(newline, raft, tmp_path):
-    member = raft.with_name("member.py")
-    edit(member, "SNAPSHOT_COUNT = 1000", "SNAPSHOT_COUNT = 77")
-    expected = member.read_bytes().replace(b"\n", newline)
-    remove_v3(raft.parent)
-    member.write_bytes(member.read_bytes().replace(b"\n", newline))
-    my_etcd.build(tmp_path, {})
-    assert member.read_bytes() == expected
-    assert (raft.parent / "v3/store.py").read_text("utf-8") == released_texts()["v3/store.py"]
-    assert "--v3" not in my_etcd.summarize(tmp_path)
-
-
-@pytest.mark.parametrize(
-    ("name", "old", "new"),
-    [("member.py", "= Store()", "= make_store()"), ("__main__.py", "v3", "other")],
-)
-def test_a_module_that_cannot_gain_v3_is_left_alone_with_advice(name, old, new, raft, tmp_path):
-    remove_v3(raft.parent)
-    module = raft.with_name(name)
-    text = module.read_text("utf-8").replace(old, new)
-    module.write_text(text, "utf-8")
-    my_etcd.build(tmp_path, {})
-    assert module.read_text("utf-8") == text
-    assert f"my_etcd/{name}: To use --v3" in my_etcd.summarize(tmp_path)

@@ -29,7 +29,7 @@ def lab(lesson_folder, monkeypatch):
 
 def write(lab, methods):
     """Put our version of some methods into the skeleton."""
-    for name, class_name in store_lab.UNWRITTEN_CLASSES.items():
+    for name, class_name in store_lab.STORE_CLASSES.items():
         tree = ast.parse(released_texts()[name])
         [class_] = (each for each in tree.body if getattr(each, "name", "") == class_name)
         for method in class_.body[1:]:

@@ -10,5 +10,6 @@ failing one can be replayed with fewer and fewer events, until it is short enoug
 
 Modules, in reading order: `rules`, `guard`, `member`, `properties`, `heartbeats`, `cluster`,
 `progress`, `driver`, `stages`, `runner`, `history`, `evidence`, `stalls`, `advice`, `film`,
-`report`, `servers`. The stage on retries has a package of its own, `retries`.
+`report`, `files`, `servers`. The stage on retries has a package of its own, `retries`. `process`
+becomes the `__main__.py` of the student's copy.
 """

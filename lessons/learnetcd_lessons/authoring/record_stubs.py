@@ -1,4 +1,7 @@
-"""Before a release, add the files that a learner starts with to `old_files/released_stubs.txt`."""
+"""Before a release, add the files that a learner starts with to the lists in `old_files/`."""
+
+import json
+import lzma
 
 from learnetcd_lessons.content.chapter import chapters, ids_of, tiny_edition_files
 from learnetcd_lessons.grading.folder import initial_cell, initial_text
@@ -8,6 +11,7 @@ from learnetcd_lessons.old_files.released_stubs import (
     fingerprint,
     known_fingerprints,
 )
+from learnetcd_lessons.old_files.tiny_texts import ARCHIVE, known_texts
 
 
 def main() -> None:
@@ -21,6 +25,7 @@ def main() -> None:
     for path, text in tiny_edition_files().items():
         lines.add(fingerprint(path, text.encode()))
     FINGERPRINTS_FILE.write_text("\n".join(sorted(lines)) + "\n", encoding="utf-8")
+    ARCHIVE.write_bytes(lzma.compress(json.dumps(known_texts(), sort_keys=True).encode()))
 
 
 if __name__ == "__main__":

@@ -95,7 +95,24 @@ def check_commit(module: ModuleType) -> str:
         raft.commit_index = before
         if mistake := _check_commit_call(module, raft, raft.advance_commit):
             return mistake
-    return ""
+    return _check_removed_leader(module)
+
+
+def _check_removed_leader(module: ModuleType) -> str:
+    """Only here does `quorum` differ from a majority of the leader and its peers."""
+    raft = _new_raft(module, size=5)
+    raft.set_voters(raft.peers)
+    raft.role = "leader"
+    raft.match_index = dict(zip(raft.peers, (len(LOG), len(LOG), 0, 0), strict=True))
+    raft.next_index = dict.fromkeys(raft.peers, len(LOG) + 1)
+    raft.advance_commit()
+    if not raft.commit_index:
+        return ""
+    return (
+        "S1 has been removed from the cluster (chapter 14), but leads for a moment. It commits "
+        f"entry {raft.commit_index}, which only S2 and S3 of the four members have. That is no "
+        f"majority. Use `self.quorum`, which is {raft.quorum} here, so that S1's own log can't help."
+    )
 
 
 def _check_commit_call(_module: ModuleType, raft: Instance, method: BoundMethod) -> str:

@@ -18,6 +18,7 @@ from learnetcd.tiny_judge.reasons import find_reason
 from learnetcd.tiny_judge.recording import POLL, Message, operations
 from learnetcd.util.edits import released_texts
 from learnetcd.view_model.model import Beat
+from learnetcd_lessons.content.chapter.programs import STORE_CLASSES
 from learnetcd_lessons.grading.methods.store_film import film
 
 STAGES = {
@@ -32,7 +33,6 @@ EARLY_RUNS = 80
 """The runs of each of these stages but the last, which has all of them."""
 GIVEN = ("__init__", "apply", "current", "snapshot", "restore")
 """The methods that keep their bodies. The recorded `kubectl` starts from a snapshot."""
-UNWRITTEN_CLASSES = {"v3/store.py": "Store", "v3/watch.py": "Watcher"}
 
 
 class Failure(NamedTuple):
@@ -47,7 +47,7 @@ class Failure(NamedTuple):
 def skeleton() -> dict[str, str]:
     """The text of each file of the lab, by its path."""
     texts = dict(released_texts())
-    for name, class_name in UNWRITTEN_CLASSES.items():
+    for name, class_name in STORE_CLASSES.items():
         texts[name] = _without_bodies(texts[name], class_name)
     return texts
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.util.input_limits import SAVED_WORK, TEXT_FILE, Limit
 from learnetcd.util.platforms import shell_command
-from learnetcd.util.text import count
+from learnetcd.util.text import count, join_with_and
 from learnetcd_lessons.assignments.handout import file_of, is_sheet
 from learnetcd_lessons.assignments.predictions import TOPICS
 from learnetcd_lessons.assignments.student_check import (
@@ -56,11 +56,12 @@ def run_start(args: argparse.Namespace) -> int:
         print(f"Created {count(len(written), 'file')} in {place}.")
     elif not had_program:
         print(f"Created {OWN_FOLDER} in {place}.")
+    if upgraded := fixes.upgrade_copies(args.folder):
+        print(f"Upgraded {join_with_and(upgraded)}.")
     my_etcd.update(args.folder)
-    fixes.complete_lab(args.folder)
     if missing := [*fixes.describe_missing(args.folder), *describe_drafts(args.folder)]:
         print(wrap_feedback("\n".join(missing)))
-    elif not written and had_program and not args.export:
+    elif not written and not upgraded and had_program and not args.export:
         print(f"Everything in {place} is up to date.")
     next_id = Progress.read(args.folder).next_id()
     number = chapter_by_id(next_id).number if next_id else 1

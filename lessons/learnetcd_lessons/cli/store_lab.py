@@ -11,12 +11,13 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd.util.platforms import require_unix, shell_command
 from learnetcd_lessons.checks.breakpoints import muted
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.content.chapter.programs import STORE_FOLDER
+from learnetcd_lessons.grading import copies, fixes, folder
 
 if TYPE_CHECKING:
     from learnetcd_lessons.grading.methods.mistake import Mistake
 
-FOLDER = "my_store"
+FOLDER = STORE_FOLDER
 COMMAND = "learnetcd lesson store"
 PASSED_FILE = ".passed-store-lab"
 """An empty file in the lab's folder, once all stages have passed."""
@@ -34,6 +35,7 @@ def run_store_lab(_: Namespace) -> int:
     if not copy.exists():
         for name, text in store_lab.skeleton().items():
             folder.write(copy / name, text)
+        copies.mark_as_current(copy)
         print(f"Created {FOLDER}/ in your lessons folder. Write v3/store.py and v3/watch.py there.")
         print(f"To test them, run this again: {COMMAND}")
         return 0
@@ -81,4 +83,7 @@ def film_first_failure() -> Mistake | None:
 
 def _find_copy() -> Path:
     require_unix("The store lab")
-    return folder.find(Path()).resolve() / FOLDER
+    copy = folder.find(Path()).resolve() / FOLDER
+    if fixes.upgrade_store_lab(copy):
+        print("\n".join(copies.describe_left_edits(copy) or [f"Upgraded {FOLDER}."]))
+    return copy

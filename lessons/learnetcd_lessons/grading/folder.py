@@ -49,6 +49,7 @@ from learnetcd_lessons.content.chapter import (
     ids_of,
     tiny_edition_files,
 )
+from learnetcd_lessons.content.chapter.programs import LAB_FILE
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.old_files.released_stubs import was_released
 from learnetcd_lessons.old_files.shipped_scenes import was_shipped
@@ -194,6 +195,10 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
             for exercise in chapter.exercises
         }
         unused = [chapter.file_of(each) for each in chapter.exercises if each.shown_in == NOT_SHOWN]
+        if any(map(edits_raft, chapter.exercises)) and has_earlier_lab(
+            chapter_dir(folder, chapter)
+        ):
+            unused += tiny_edition_files().keys() - {LAB_FILE}  # ours would not fit its modules
         for path, generate in _file_generators(chapter).items():
             target = chapter_dir(folder, chapter) / names.get(path, path)
             if target.exists() or path in unused:
@@ -203,6 +208,16 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
                 write(target, text)
                 written.append(target.relative_to(folder).as_posix())
     return written
+
+
+def has_earlier_lab(directory: Path) -> bool:
+    """Whether the Raft lab in a chapter's folder has a module as an earlier release wrote it."""
+    for name, text in tiny_edition_files().items():
+        if name != LAB_FILE and (directory / name).is_file():
+            data = (directory / name).read_bytes()
+            if data != text.encode() and was_released(name, data):
+                return True
+    return False
 
 
 def renew_scenes(folder: Path) -> int:

@@ -17,10 +17,19 @@ from time import mktime
 from typing import IO
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.content.chapter import MEMBER_FILE, all_ids, chapters
-from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd.util.edits import released_texts
+from learnetcd_lessons.content.chapter import MEMBER_FILE, all_ids, chapter_by_number, chapters
+from learnetcd_lessons.content.chapter.programs import (
+    LAB_FOLDER,
+    OWN_FOLDER,
+    STORE_CLASSES,
+    STORE_FOLDER,
+)
+from learnetcd_lessons.content.course import LAB_CHAPTER
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.copies import RELEASE_FILE
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
+from learnetcd_lessons.old_files.released_stubs import was_released
 
 ZIP_ROUNDING_S = 2
 """A zip file rounds the time of each file down, by less than this."""
@@ -62,8 +71,12 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
 def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]]:
     """Copy the imported files. Return how many are now in use, and the versions that are not."""
     source, lessons_dir = imported.folder, progress.folder
-    # Its modules and its record of answers belong together. Passing answers enter it later.
-    own_program = lessons_dir / OWN_FOLDER if (lessons_dir / OWN_FOLDER).exists() else None
+    lab = folder.chapter_dir(lessons_dir, chapter_by_number(LAB_CHAPTER)) / LAB_FOLDER
+    # The modules of a copy belong together, and the import may be from another release. So one that
+    # exists takes only the labs' own files. Passing answers enter `my_etcd` later.
+    programs = [lessons_dir / OWN_FOLDER, lessons_dir / STORE_FOLDER, lab]
+    programs = [each for each in programs if (each / "member.py").exists()]
+    lab_files = [lab / "raft.py", *(lessons_dir / STORE_FOLDER / name for name in STORE_CLASSES)]
     ids = {folder.path_of(lessons_dir, id_): id_ for id_ in all_ids()}
     written = 0
     copies = []
@@ -71,13 +84,16 @@ def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]
         data = file.read_bytes()
         saved = file.stat().st_mtime
         id_ = ids.get(target)
+        program = next((each for each in programs if each in target.parents), None)
+        if program and target not in lab_files and _is_ours(target.relative_to(program), data):
+            continue
         if target.is_file():
             if target.read_bytes() == data or _is_stub(source, id_):
                 continue
             if not _is_stub(lessons_dir, id_):
                 ours = _rank(progress, id_, target, target.stat().st_mtime - ZIP_ROUNDING_S)
                 theirs = _rank(imported, id_, file, saved)
-                if ours > theirs or own_program in target.parents:
+                if ours > theirs or (program and target not in lab_files):
                     copies.append(folder.back_up(target, data=data))
                     continue
                 copies.append(folder.back_up(target))
@@ -85,6 +101,13 @@ def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]
         os.utime(target, (saved, saved))  # the next import compares with this time
         written += 1
     return written, copies
+
+
+def _is_ours(path: Path, data: bytes) -> bool:
+    """Whether a file of a copy has none of the learner's work."""
+    name = path.as_posix()
+    is_current = name in released_texts() and data == released_texts()[name].encode()
+    return name == RELEASE_FILE or is_current or was_released(f"{LAB_FOLDER}/{name}", data)
 
 
 def _rank(

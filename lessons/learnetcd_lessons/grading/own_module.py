@@ -9,10 +9,10 @@ from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.errors import UserError
+from learnetcd.util.edits import released_texts
 from learnetcd.util.input_limits import TEXT_FILE
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.answer import Answer, read_answer
-from learnetcd_lessons.content.chapter import tiny_edition_files
 from learnetcd_lessons.content.definitions import module_text, source_text
 from learnetcd_lessons.content.source_file import Line, SourceFile
 from learnetcd_lessons.content.splice import name_clash, replace_answer
@@ -119,7 +119,7 @@ def _used_by_siblings(path: Path) -> set[str]:
     for sibling in set(path.parent.glob("*.py")) - {path}:
         with suppress(OSError, UserError):
             text = read(sibling)
-            if text in tiny_edition_files().values():
+            if text in released_texts().values():
                 continue
             tree = ast.parse(text)
             names |= attribute_names(tree)

@@ -45,6 +45,11 @@ ADDED_TESTS = {
     "The scene figure7-d": "0.6.0",
     "The user scales from 2 to 3 just after your list": "0.7.0",
     "The disk is full, so `save_records` raises": "0.8.0",
+    "S1 has been removed from the cluster": "0.21.0",
+    "Your loop does not call `self.step`": "0.21.0",
+    "`self.save_records` has not run": "0.21.0",
+    "Raft gets its next input": "0.21.0",
+    "S1's file is intact, but": "0.21.0",
 }
 """Each test that was added to a released exercise, as the first line of its failure names it."""
 

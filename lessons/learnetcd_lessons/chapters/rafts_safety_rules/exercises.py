@@ -308,6 +308,7 @@ Check our first attempt, and step through the write that it loses. Then finish i
 - The log does not grow forever. `self.take_snapshot()` compacts it if that is due.
 - Tasks that wait for `self.stepped`, such as `submit` and the watchers, wake up after each input.
   A `trio.Event` can be set only once.
+- The stub's four calls run for every input, because the whole member extends them.
 """,
     hints=Hints(
         question="Which of the calls let others learn of a record, and which makes it durable?",

@@ -24,6 +24,7 @@ from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.splice import Spliced, splice
 from learnetcd_lessons.grading.methods.cost import find_hint
 from learnetcd_lessons.grading.methods.mistake import SAFETY_CHAPTER, Mistake
+from learnetcd_lessons.old_files.tiny_texts import with_renewals
 
 
 def grade_method(exercise: Method, path: Path, name: str) -> ExerciseResult:
@@ -71,6 +72,8 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
         return Mistake(f"Syntax error on line {error.lineno or 1}: {error.msg}.{code}")
     with TemporaryDirectory(prefix="learnetcd-method-") as directory:
         write_released(Path(directory))
+        api = Path(directory, "v3/api.py")
+        api.write_text(with_renewals(api.read_text("utf-8"), answer), encoding="utf-8")
         copy = Path(directory, f"{exercise.module}.py").resolve()
         copy.write_text(spliced.text, encoding="utf-8")
         with warnings.catch_warnings(record=True) as caught:

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from importlib import import_module
 from itertools import product
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 from unittest.mock import patch
 
@@ -64,7 +65,21 @@ def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
                 if wal.path.exists() and wal.path.read_bytes() != case.data:
                     text += _quote("It is now:", wal.path.read_bytes())
                 return Mistake(text, TITLE, restarts.film(case, problem, path))
+        if problem := restarts.check_order(_all_kinds(raft)):
+            return Mistake(problem + _quote("The file was:", wal.path.read_bytes()))
     return None
+
+
+def _all_kinds(raft: ModuleType) -> list[object]:
+    """The records of a whole member, whose second entry has been replaced."""
+    return [
+        raft.Snapshot(1, 1, "x=1"),
+        raft.HardState(1, "S2"),
+        raft.Entry(2, 1, "x=2"),
+        raft.HardState(2, ""),
+        raft.Entry(2, 2, "x=3"),
+        raft.Commit(2),
+    ]
 
 
 def _cases(saved: bytes) -> Iterator[_Case]:
@@ -137,6 +152,21 @@ class _Restarts:
                 "S1 starts without calling `replace`, so a power failure can still harm its file."
             )
         return ""
+
+    def check_order(self, records: list[object]) -> str:
+        """Restart from an intact file, and describe how the recovered records differ."""
+        self._prepare(_Case("", b"".join(map(self.line_of, records)), 0))
+        with muted():
+            found = self._recover()
+        if isinstance(found, Exception):
+            raise found
+        if not isinstance(found, list):
+            return f"Expected a list of records, but `recover` returns {found!r}."
+        if found == records:
+            return ""
+        lost = [record for record in records if record not in found]
+        problem = f"without {lost[0]}" if lost else "with other records, or in another order"
+        return f"S1's file is intact, but it starts {problem}. Return every record, oldest first."
 
     def film(self, case: _Case, problem: str, path: Path) -> list[Beat]:
         """Show the log before and after the restart, with the lines that ran."""
