@@ -127,9 +127,10 @@ def test_a_crash_leaves_no_mix_and_loses_nothing(call, number, tmp_path, monkeyp
             raise Crash
         return original(*arguments, **options)
 
-    with monkeypatch.context() as patch, pytest.raises(Crash):
+    with monkeypatch.context() as patch:
         patch.setattr(os, call, crash)
-        my_etcd.upgrade(parent)
+        with pytest.raises(Crash):
+            my_etcd.upgrade(parent)
     assert contents(parent / "my_etcd") in (old, new, {})
     my_etcd.upgrade(parent)
     assert contents(parent / "my_etcd") == new

@@ -111,7 +111,7 @@ def _check_removed_leader(module: ModuleType) -> str:
     return (
         "S1 has been removed from the cluster (chapter 14), but leads for a moment. It commits "
         f"entry {raft.commit_index}, which only S2 and S3 of the four members have. That is no "
-        f"majority. Use `self.quorum`, which is {raft.quorum} here, so that S1's own log can't help."
+        f"majority. Use `self.quorum`, which is {raft.quorum} here, so that S1's log can't help."
     )
 
 

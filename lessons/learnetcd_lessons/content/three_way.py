@@ -69,7 +69,7 @@ def apply_edits(edits: Sequence[Edit], old: str, new: str) -> tuple[str, list[Ed
     before, after = _lines(old), _lines(new)
     blocks = _matcher(before, after).get_matching_blocks()
     positions = {a + n: b + n for a, b, size in blocks for n in range(size)}
-    positions[len(before)] = len(after)
+    positions |= {-1: -1, len(before): len(after)}  # the two ends of the text
     # The student may have made a change that we have since made too.
     edits = [
         each for each in edits if not each.result or each.result != _definition(new, each.name)

@@ -1,7 +1,8 @@
 """The worked version of the Raft lab, which is kept apart from the lab's instructions.
 
 Each stage has a text, `lab/STAGE.md`, whose code grows the lab's stub into the tiny edition's
-`raft.py`. A listed method replaces the one of the same name, or else is added to its class.
+`raft.py`, without its membership changes. A listed method replaces the one of the same name, or
+else is added to its class.
 
     ```python                        methods that a later step replaces, under `class Raft:`
     ```{methods} Raft tick send      methods in their final form, from `learnetcd/tiny/raft.py`
@@ -26,6 +27,15 @@ from learnetcd_lessons.content.syntax import Function
 BLOCK = re.compile(r"^```(python|\{methods\}|\{test\}) *([^\n]*)\n(.*?)^```$", re.M | re.S)
 """One of these fenced blocks. The groups are its kind, its arguments and its body."""
 WIDTH = 76
+WITHOUT_MEMBERSHIP = {
+    r"  # `set_voters` .*": "",
+    r".*self\.saved_commit = .*\n": "",
+    r".*case Commit\(\):\n": "",
+    r" \| Commit\b": "",
+    r"self\.recover_commit\(\)": "self.log.snapshot.index",
+    r".*if command\.startswith\(CHANGE\).*\n.*\n": "",
+}
+"""What the listed methods have for the sake of membership changes, and what replaces it."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,7 +118,10 @@ def apply_listing(program: str, listing: str) -> str:
 
 def final_methods(class_name: str, *names: str) -> str:
     """Return a listing of some methods of the tiny edition's `raft.py`."""
-    file = SourceFile(tiny_edition_files()[LAB_FILE], class_name)
+    text = tiny_edition_files()[LAB_FILE]
+    for pattern, replacement in WITHOUT_MEMBERSHIP.items():
+        text = re.sub(pattern, replacement, text)
+    file = SourceFile(text, class_name)
     methods = [file.text_at(span_of(file.members[name])) for name in names]
     return f"class {class_name}:\n" + "\n".join(methods)
 

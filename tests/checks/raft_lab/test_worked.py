@@ -55,7 +55,12 @@ def test_the_shown_listings_add_up_to_the_printed_file_and_end_as_the_tiny_editi
             program = worked.apply_listing(program, listing)
         assert main(["lesson", "solution", f"18.{letter}", "--worked-file"]) == 0
         assert capsys.readouterr().out == program
-    assert methods(program) == methods(REFERENCE)
+    ours, theirs = methods(REFERENCE), methods(program)
+    membership = {"set_voters", "changes_after", "save_commit", "recover_commit"}
+    assert {name for _, name in ours.keys() ^ theirs.keys()} == membership
+    changed = {name for (owner, name), code in theirs.items() if code != ours[owner, name]}
+    assert changed == {"__init__", "propose", "save", "load"}
+    assert not re.search(r"\b(Commit|CHANGE|saved_commit|set_voters)\b", program)
 
 
 @pytest.mark.parametrize("stage", STAGES)

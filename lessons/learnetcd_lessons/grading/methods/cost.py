@@ -14,6 +14,7 @@ from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.content.definitions import module_text
 from learnetcd_lessons.content.splice import splice
+from learnetcd_lessons.old_files.tiny_texts import with_renewals
 
 KEYS = 100
 MAX_LOOKS = {"revoke": KEYS * KEYS // 2, "poll": KEYS // 2}
@@ -36,6 +37,8 @@ def find_hint(exercise: Method, answer: str) -> str:
         write_released(Path(copy))
         text = splice(module_text(exercise.module), exercise.class_name, exercise.function, answer)
         Path(copy, f"{exercise.module}.py").write_text(text.text, encoding="utf-8")
+        api = Path(copy, "v3/api.py")
+        api.write_text(with_renewals(api.read_text("utf-8"), answer), encoding="utf-8")
         looks = _count_looks(register(Path(copy)), exercise.function)
         if looks > MAX_LOOKS[exercise.function]:
             return HINTS[exercise.function]

@@ -6,11 +6,10 @@ from learnetcd.tiny.v3.store import Store
 
 def revoke(self: Store, request: Revoke) -> None:
     """Delete the lease's keys one by one, all in the next revision."""
-    renewals = self.find_lease(request.id).renewals
-    if request.renewals is None or renewals <= request.renewals:
-        revision = self.revision + 1
-        for kv in self.range(Range(Keys())).kvs:
-            if kv.lease == request.id:
-                self.delete(Delete(only(kv.key)), revision)
-                self.revision = revision
-        self.leases.pop(request.id)
+    lease = self.find_lease(request.id)
+    revision = self.revision + 1
+    for kv in self.range(Range(Keys())).kvs:
+        if kv.lease == lease.id:
+            self.delete(Delete(only(kv.key)), revision)
+            self.revision = revision
+    self.leases.pop(lease.id)

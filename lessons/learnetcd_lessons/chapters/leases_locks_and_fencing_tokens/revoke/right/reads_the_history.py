@@ -3,8 +3,6 @@ from learnetcd.tiny.v3.api import Delete, Txn, only
 
 def revoke(self, request):
     lease = self.find_lease(request.id)
-    if request.renewals not in (None, lease.renewals):
-        return
     leases = {event.kv.key: event.kv.lease for event in self.history}
     keys = sorted(key for key in leases if leases[key] == lease.id)
     self.apply(Txn(success=[Delete(only(key)) for key in keys]))
