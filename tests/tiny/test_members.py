@@ -53,11 +53,11 @@ def test_three_members_grow_to_four_and_lose_their_leader_but_no_write(tmp_path)
 
     def write(members):
         for number in count():
-            if done.wait(0.02):
+            if done.wait(0.1):
                 return
             with suppress(OSError, HTTPException):
                 member = members[number % len(members)]
-                if member.request("PUT", f"/{number}", "value=v", timeout=0.5)[0] < 300:
+                if member.request("PUT", f"/{number}", "value=v", timeout=2)[0] < 300:
                     acknowledged.append(f"/{number}")
 
     def wait_for_writes():

@@ -3,7 +3,6 @@
 from collections.abc import Awaitable, Callable
 from contextlib import closing
 from functools import partial
-from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -15,7 +14,7 @@ REFUSAL = "it refuses to start"
 
 
 async def _restart(old: bytes, new: bytes, cluster: Cluster) -> str | None:
-    module = import_module(f"{cluster.edition.member.__package__}.wal")
+    module = cluster.edition.module("wal")
     records = [cluster.edition.raft.HardState(term, f"m{term}") for term in (1, 2)]
     with TemporaryDirectory() as name:
         with closing(module.Wal(Path(name))) as wal:
@@ -39,7 +38,7 @@ def _damage(file: Path, old: bytes, new: bytes) -> bool:
 
 
 async def _start_twice(cluster: Cluster) -> str:
-    module = import_module(f"{cluster.edition.member.__package__}.wal")
+    module = cluster.edition.module("wal")
     with TemporaryDirectory() as name, closing(module.Wal(Path(name))):
         try:
             module.Wal(Path(name)).close()

@@ -9,13 +9,11 @@ There is no run to watch, so the two outcomes are the whole story.
 
 import traceback
 from collections.abc import Awaitable, Callable, Iterator, Mapping
-from dataclasses import replace
-from importlib import import_module
 from pathlib import Path
 from typing import NamedTuple
 
 from learnetcd.checks.tiny import connections, damage, editions, operators, v3_exchanges
-from learnetcd.checks.tiny.cluster import Cluster, MissingWalAttributeError, simulate
+from learnetcd.checks.tiny.cluster import Cluster, EtcdCluster, MissingWalAttributeError, simulate
 from learnetcd.checks.tiny.endless_loops import EndlessLoopError, reporting_endless_loops
 from learnetcd.hooks.determinism import deterministic
 from learnetcd.util.blame import error_text
@@ -23,27 +21,24 @@ from learnetcd.util.blame import error_text
 type Observer = Callable[[Cluster], Awaitable[str | None]]
 """It returns None if the copy has another design, to which the exchange does not apply."""
 
-TREE = {
-    f"layers/{name}.py" for name in ("commands", "deadlines", "formats", "keys", "tree", "watches")
-}
-MEMBERS = {f"layers/{name}.py" for name in ("backup", "gossip", "members", "membership", "with_v3")}
-PROCESS = {"__main__.py", "guards.py", "identity.py", "options.py", "process.py", "outboxes.py"}
-GROUPS: list[tuple[set[str], str, Mapping[str, Observer]]] = [
-    ({"server.py", "codec.py", "member.py"}, "member", connections.EXCHANGES),
-    ({"wal.py"}, "member", damage.EXCHANGES),
+WHOLE = "etcd.py", "state.py", "routes.py", "commands.py"
+PROCESS = "__main__.py", "process/"
+GROUPS: list[tuple[tuple[str, ...], type[Cluster], Mapping[str, Observer]]] = [
+    (("server.py", "codec.py", "member.py"), Cluster, connections.EXCHANGES),
+    (("wal.py",), Cluster, damage.EXCHANGES),
     (
-        {"v3/member.py", "v3/writes.py", "v3/streams.py", "v3/watch.py", "v3/api.py"},
-        "v3.member",
+        ("etcd.py", "v3/writes.py", "v3/streams.py", "v3/watch.py", "v3/api.py"),
+        EtcdCluster,
         v3_exchanges.EXCHANGES,
     ),
-    ({"v3/order.py"}, "v3.order", v3_exchanges.QUERIES),
-    ({"v3/old_logs.py"}, "v3.member", v3_exchanges.OLD_LOGS),
-    ({"outboxes.py"}, "member", connections.OUTBOXES),
-    (TREE, "member", operators.exchanges("keys")),
-    (PROCESS, "member", operators.exchanges("process")),
-    (PROCESS | MEMBERS, "member", operators.exchanges("members")),
+    (("etcd.py", "v3/order.py"), EtcdCluster, v3_exchanges.QUERIES),
+    (("v3/compactor.py",), EtcdCluster, v3_exchanges.COMPACTIONS),
+    (("process/outboxes.py",), Cluster, connections.OUTBOXES),
+    ((*WHOLE, "v2/"), Cluster, operators.exchanges("keys")),
+    ((*PROCESS, "routes.py", "cluster/"), Cluster, operators.exchanges("process")),
+    ((*PROCESS, *WHOLE, "cluster/"), Cluster, operators.exchanges("members")),
 ]
-"""The files whose edits a group can show, the module of its members, and its exchanges."""
+"""The files and folders whose edits a group can show, its kind of cluster, and its exchanges."""
 _expected: dict[str, str | None] = {}
 """The original's outcomes, which are the same after every save."""
 
@@ -77,13 +72,13 @@ def compare(folder: Path) -> Iterator[Exchange]:
     """Make the exchanges that concern a copy's edited files."""
     edited = editions.edited_files(folder)
     with editions.original_folder() as original:
-        for files, module, observers in GROUPS:
-            if files & edited:
-                ours, theirs = (_load(each, module) for each in (original, folder))
+        for paths, kind, observers in GROUPS:
+            if any(file.startswith(paths) for file in edited):
+                ours, theirs = editions.load(original), editions.load(folder)
                 for action, observer in observers.items():
                     if action not in _expected:
-                        _expected[action] = _observe(original, ours, observer)
-                    actual = _observe(folder, theirs, observer)
+                        _expected[action] = _observe(original, ours, kind, observer)
+                    actual = _observe(folder, theirs, kind, observer)
                     yield _narrow(Exchange(action, _expected[action], actual))
 
 
@@ -100,15 +95,12 @@ def _narrow(exchange: Exchange) -> Exchange:
     return Exchange(f"{action} {step}", outcome, theirs.partition("\t")[2])
 
 
-def _load(folder: Path, module: str) -> editions.Edition:
-    edition = editions.load(folder)
-    return replace(edition, member=import_module(f"{edition.member.__package__}.{module}"))
-
-
-def _observe(folder: Path, edition: editions.Edition, observer: Observer) -> str | None:
+def _observe(
+    folder: Path, edition: editions.Edition, kind: type[Cluster], observer: Observer
+) -> str | None:
     try:
         with reporting_endless_loops(folder), deterministic("exchange"):
-            return simulate(edition, 1, observer)
+            return simulate(edition, 1, observer, kind)
     except EndlessLoopError as error:
         return str(error).partition("\n")[0].removesuffix(".")
     except MissingWalAttributeError:

@@ -16,7 +16,6 @@ from collections.abc import Awaitable, Callable
 from contextlib import ExitStack, chdir, redirect_stderr, redirect_stdout, suppress
 from contextvars import ContextVar
 from functools import partial
-from importlib import import_module
 from pathlib import Path
 from random import Random
 from tempfile import TemporaryDirectory
@@ -35,7 +34,7 @@ PATIENCE_S = 8
 FAILS = "it stops with an error"
 FIELDS = """
     errorCode action node prevNode nodes key value dir ttl createdIndex modifiedIndex
-    members name peerURLs clientURLs has_v3
+    members name peerURLs clientURLs state etcdserver header revision
 """
 """What is compared of a response. A copy may add fields, and reword errors."""
 _cleanup: ContextVar[ExitStack] = ContextVar("cleanup")
@@ -45,7 +44,7 @@ class Operator:
     """Runs a script's lines on one copy, and says what becomes of each."""
 
     def __init__(self, cluster: Cluster, nursery: trio.Nursery) -> None:
-        self.package = cluster.edition.member.__package__
+        self.module: Callable[[str], Any] = cluster.edition.module
         self.nursery = nursery
         self.random = Random(1)
         self.ports: dict[int, Callable[[trio.abc.Stream], None]] = {}
@@ -53,10 +52,6 @@ class Operator:
         self.outcomes: dict[str, str] = {}
         self.ids: dict[str, str] = {}
         """Each member's ID, by its name, as the latest `GET /v2/members` has listed it."""
-
-    def module(self, name: str) -> Any:
-        """One of the copy's modules."""
-        return import_module(f"{self.package}.{name}")
 
     async def perform(self, line: str) -> str:
         """Do what a line says."""
@@ -88,7 +83,7 @@ class Operator:
         """Do what `python -m` does, but in a task."""
         self.outcomes[line] = "it runs"
         try:
-            with patch.object(self.module("process"), "run") as run:
+            with patch.object(self.module("process.launcher"), "run") as run:
                 self.module("__main__").main(flags, "tiny")
             if run.called:
                 task, options = run.call_args.args
@@ -155,12 +150,14 @@ class Operator:
 
     def patches(self) -> list[Any]:
         """Everything that would be slow or random, or would outlast the script."""
-        open_wal = self.module("guards").Wal
+        open_wal = self.module("process.files").Wal
         clock = SimpleNamespace(time=lambda: 1e9 + trio.current_time())
 
         def open_until_exit(directory: Path) -> Any:
             wal = open_wal(directory)
-            _cleanup.get().callback(wal.close)
+            once = _cleanup.get().enter_context(ExitStack())  # the program may close it first
+            once.callback(wal.close)
+            wal.close = once.close
             return wal
 
         async def listen(port: int, **_: object) -> int:
@@ -181,10 +178,11 @@ class Operator:
             patch("trio.to_thread.run_sync", run_here),
             patch("os.fsync", lambda _: None),
             patch.dict(os.environ, clear=True),
-            patch.object(self.module("guards"), "Wal", open_until_exit),
+            patch.object(self.module("process.files"), "Wal", open_until_exit),
+            patch.object(self.module("process.ports"), "raise_file_limit", lambda: 1024),
             patch.object(self.module("__main__"), "Random", lambda: Random(self.random.random())),
-            patch.object(self.module("layers.keys"), "time", clock),
-            patch.object(self.module("layers.formats"), "time", clock),
+            patch.object(self.module("v2.keys"), "time", clock),
+            patch.object(self.module("v2.formats"), "time", clock),
             redirect_stdout(io.StringIO()),
             redirect_stderr(io.StringIO()),
         ]

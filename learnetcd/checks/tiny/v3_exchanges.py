@@ -1,10 +1,10 @@
-"""The exchanges of the v3 member: streams with several requests, slow clients, and timers."""
+"""The exchanges of the v3 API: streams with several requests, slow clients, and timers."""
 
 from collections.abc import Awaitable, Callable
 from functools import partial
-from importlib import import_module
 from itertools import groupby
 from typing import Any
+from unittest.mock import patch
 
 import trio
 
@@ -19,7 +19,7 @@ class Client:
 
     def __init__(self, cluster: Cluster) -> None:
         self.cluster = cluster
-        self.api = import_module(f"{cluster.edition.member.__package__}.api")
+        self.api = cluster.edition.module("v3.api")
         self.name = cluster.leader()
         members: dict[str, Any] = cluster.members
         self.member = members[self.name]
@@ -28,7 +28,7 @@ class Client:
         self.notices: list[Any] = []
         self._in_order = trio.StrictFIFOLock()
         self._requests, requests = trio.open_memory_channel[object](10)
-        cluster.nursery.start_soon(self.member.serve_watches, requests, self._receive)
+        cluster.nursery.start_soon(self.member.streams.serve, requests, self._receive)
 
     async def _receive(self, notices: list[Any]) -> None:
         async with self._in_order:
@@ -174,7 +174,7 @@ async def majority(client: Client) -> str:
 
 
 async def v2_request(client: Client) -> str:
-    """A member with --v3 gets a write of the v2 API."""
+    """A member with v3 data gets a write of the v2 API."""
     store = client.cluster.edition.store
     try:
         return f"“{(await client.member.submit(store.Request('PUT', '/a', '1'))).action}”"
@@ -186,7 +186,7 @@ async def query(client: Client, **options: object) -> str:
     """Send a query alone, and in each branch of a transaction."""
     api = client.api
     await client.put("b", "c", "a", "b")
-    request = import_module(f"{api.__package__}.order").Query(api.Keys(), **options)
+    request = client.cluster.edition.module("v3.order").Query(api.Keys(), **options)
     never = [api.Compare("a", "version", "=", 0)]
     words = []
     for each in request, api.Txn([], [request]), api.Txn(never, [], [request]):
@@ -196,16 +196,18 @@ async def query(client: Client, **options: object) -> str:
     return ", ".join(dict.fromkeys(words))
 
 
-async def old_log(client: Client) -> str:
-    """A log of 0.19 has a renewal, a revocation that it has overtaken, and then another."""
-    api = client.api
-    writes = import_module(f"{api.__package__}.writes")
-    await client.member.call(api.Grant(60, 7))
+async def compact(client: Client, unit: str, amount: int) -> str:
+    """See how much of the history is left after a short while, and after a long one."""
+    compactor = client.cluster.edition.module("v3.compactor")
+    keep = compactor.keep_seconds if unit == "seconds" else compactor.keep_revisions
     words = []
-    for request in api.TimeLeft(7), api.Renew(7), api.Revoke(7, 0), api.Revoke(7, 1):
-        client.member.execute(writes.pack([writes.line_of("", request)]))
-        words.append("exists" if client.member.v3.leases else "is gone")
-    return f"the lease {words[-2]} and then {words[-1]}"
+    with patch.object(compactor, "REVISION_SECONDS", 10):  # five minutes take long to simulate
+        client.cluster.nursery.start_soon(keep, client.member, amount)
+        await client.put("a", "a", "a")
+        for seconds in 5, 10:
+            await trio.sleep(seconds)
+            words.append(f"the history begins at {max(client.member.v3.compact_revision, 1)}")
+    return ", and later ".join(words)
 
 
 async def _observe(script: Callable[[Client], Awaitable[str]], cluster: Cluster) -> str:
@@ -234,7 +236,12 @@ SCRIPTS = (
     v2_request,
 )
 EXCHANGES = {str(script.__doc__): partial(_observe, script) for script in SCRIPTS}
-OLD_LOGS = {str(old_log.__doc__): partial(_observe, old_log)}
+COMPACTIONS = {
+    f"The compactor must keep {amount} {unit}, and a client writes three times.": partial(
+        _observe, partial(compact, unit=unit, amount=amount)
+    )
+    for unit, amount in (("seconds", 10), ("revisions", 2))
+}
 OPTIONS: tuple[dict[str, Any], ...] = (
     {"sort_target": "CREATE", "limit": 1},
     {"sort_target": "CREATE", "sort_order": "DESCEND", "limit": 1, "max_create_revision": 3},

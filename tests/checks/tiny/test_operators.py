@@ -9,13 +9,15 @@ from learnetcd.checks.tiny import exchanges
 from tests.tiny_stepper.copies import copy_with
 
 EDITS = [
-    ("guards.py", "if name in report.met:", "if False:", "m2 has lost its WAL"),
-    ("options.py", "(host, port - 1)", "(host, port + 9)", "no response"),
-    ("outboxes.py", "type(message.body).__name__", "'any'", "vote request"),
-    ("layers/keys.py", "await member.catch_up_with_log()", "pass", "quorum=true"),
-    ("layers/keys.py", "tree.expire(now)", "tree.expire(time.time())", "replays its log"),
+    ("cluster/bootstrap.py", "us.id in report.started", "False", "m2 has lost its WAL"),
+    ("__main__.py", "peer_port - 1", "peer_port + 9", "no response"),
+    ("process/outboxes.py", "type(message.body).__name__", "'any'", "vote request"),
+    ("process/startup.py", "if url != options.peer_url:", "if False:", "m2 starts with m1's"),
+    ("v2/keys.py", "await keys.catch_up_with_log()", "pass", "quorum=true"),
+    ("v2/keys.py", '"sync", time.time())', '"sync", time.time() + 9)', "/v2/keys/"),
     ("v3/order.py", "query.revision, ", "query.revision, query.limit, ", "b and more"),
-    ("v3/old_logs.py", "lease.renewals > seen", "False", "A log of 0.19"),
+    ("v3/compactor.py", "revisions[0]", "member.v3.revision - 1", "10 seconds"),
+    ("v3/compactor.py", "member.v3.revision - count", "member.v3.revision", "2 revisions"),
 ]
 
 
@@ -26,7 +28,7 @@ def test_a_harmful_edit_differs(file, old, new, words, tmp_path):
 
 
 def test_a_reworded_error_passes_and_the_process_stays_as_it_was(tmp_path):
-    folder = copy_with(tmp_path, "guards.py", {"has run before": "is not new"})
+    folder = copy_with(tmp_path, "routes.py", {"expected a path like": "try"})
     before = Path.cwd(), dict(os.environ), os.umask(0o022)
     made = list(exchanges.compare(folder))
     assert (Path.cwd(), dict(os.environ), os.umask(before[2])) == (*before[:2], 0o022)
