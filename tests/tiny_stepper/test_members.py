@@ -1,5 +1,6 @@
 """Members that join and leave, and restores, in the stepper."""
 
+import json
 import re
 from functools import cache
 
@@ -50,7 +51,7 @@ def test_each_count_goes_by_its_owners_roster(name):
     for number, moment in enumerate(run.moments):
         beat = moment.beat
         assert not beat.after.violation
-        assert not re.search(r"added-\d|But entry|changes no key", beat.caption + beat.why)
+        assert not re.search(r"[0-9a-f]{15}|But entry|Your code|The message is|changes no key", beat.caption + beat.why)
         for meter in beat.after.meters:
             roster = moment.states[beat.after.name(meter.owner)].roster
             assert (meter.slots, meter.needed) == (len(roster), len(roster) // 2 + 1)
@@ -59,13 +60,67 @@ def test_each_count_goes_by_its_owners_roster(name):
 
 
 def test_a_member_counts_before_it_starts_and_catches_up_by_snapshot():
-    beat = beat_with("join", "S1 commits the roster that adds S4")
+    beat = beat_with("join", "S1 adopts the roster that adds S4")
     assert [member.status for member in beat.after.members][3:] == ["not started"]
     assert [(meter.needed, meter.slots) for meter in standing_meters(beat.after)] == [(3, 4)]
-    assert beat.code.function == "adopt"
-    assert any("commit index" in text for text in beat.differences)
+    assert beat.code.function == "set_voters"
+    assert "synced its commit index" in beat.why
     assert beat_with("join", "S4 installs the snapshot")
-    assert not any("commit index" in text for text in beat_with("join", "commits x=1").differences)
+    assert beat_with("join", "S4 learns the roster from the snapshot: S1, S2, S3 and S4.")
+
+
+@pytest.mark.parametrize(
+    ("name", "words", "function"),
+    [
+        ("join", "S2 replies that it is up", "receive"),
+        ("join", "responds to member add S4", "handle"),
+        ("rival-changes", "because the change in entry 5 is not committed yet", "propose"),
+        ("missed-removal", "replies that S2 has been removed", "admits"),
+        ("missed-removal", "tells S2 that S2 has been removed", "admits"),
+        ("restore", "which is from another cluster", "admits"),
+        ("restore", "get the backup as a snapshot", "found"),
+    ],
+)
+def test_a_step_outside_rafts_core_shows_its_code(name, words, function):
+    assert beat_with(name, words).code.function == function
+
+
+def test_a_change_that_the_roster_refuses_is_committed_all_the_same():
+    cluster = TinyCluster(layers=True)
+    assert etcdctl(cluster, "member add twin http://s2:2380") == "membership: peerURL exists"
+    cluster._run.draw()
+    refusals = [beat for beat in cluster._run.beats() if "the roster refuses it" in beat.caption]
+    assert refusals[0].code.function == "set_url"
+    assert len(cluster.members) == 3
+
+
+def test_a_commit_record_takes_no_step_and_is_no_risk():
+    def beats(**options):
+        run = open_run(**options)
+        while not run.moment.has_caught_up or not run.moment.is_quiet:
+            run.next()
+        run.perform(Command("crash", "S1"))
+        return [(beat.kind, beat.focus, beat.topic, beat.why) for beat in run.beats()][1:]
+
+    assert beats(layers=True) == beats(v3=True) == beats()
+
+
+def test_a_run_of_0_20_removes_the_member_that_had_its_id(tmp_path):
+    cluster = TinyCluster(layers=True)
+    etcdctl(cluster, "member remove S3")
+    path = tmp_path / "run"
+    write_run(cluster._run, path)
+    path.write_text(path.read_text().replace('"key": "S3"', '"key": "6f9f7d7e"'))
+    saved = read_run(path)
+    run = open_run(**saved.settings)
+    assert saved.play(run) == ""
+    assert run.moment.states["S1"].roster == ("S1", "S2")
+
+
+def test_a_backup_of_0_20_is_restored():
+    cluster = TinyCluster(layers=True)
+    cluster.restore(json.dumps({"data": '[1, [["/x", "1", 1, 1]]]', "crc32": 735956682}))
+    assert cluster.get("x") == "1"
 
 
 def test_a_removed_leader_leaves():
@@ -194,12 +249,13 @@ def test_the_prompt_prints_what_etcdctl_does():
         etcdctl(cluster, "member add spare")
 
 
-def test_a_raft_that_cannot_change_its_members_skips_the_scenario(tmp_path):
-    text = (FOLDER / "raft.py").read_text().replace("self.quorum", "self.needed")
-    folder = copy_with(tmp_path, "raft.py", text)
+def test_a_copy_of_an_earlier_release_is_told_how_to_upgrade(tmp_path):
+    folder = copy_with(tmp_path, "raft.py", (FOLDER / "raft.py").read_text().replace("CHANGE", "X"))
+    (folder / "etcd.py").unlink()
+    assert TinyCluster(folder).wait_for_leader()
     verdict = try_scenario(MEMBER_STORIES[0], folder)
     assert verdict.outcome == "skipped"
-    assert "`quorum`" in verdict.reason
+    assert "learnetcd lesson start ." in verdict.reason
 
 
 def test_a_finished_project_is_not_failed_for_a_change_of_members(tmp_path, capsys):
@@ -212,34 +268,32 @@ def test_a_finished_project_is_not_failed_for_a_change_of_members(tmp_path, caps
 @pytest.mark.parametrize(
     ("name", "file", "line"),
     [
-        ("join", "membership", "raft.quorum = len"),
-        ("join", "membership", "raft.peers = ["),
-        ("join", "membership", "raft.next_index = {"),
-        ("join", "membership", "raft.match_index = {"),
-        ("join", "membership", "self.adopt(self.stored_roster())"),
-        ("join", "membership", 'write_note(self.store, "roster"'),
-        ("join", "membership", 'write_note(self.store, f"member'),
-        ("removed-leader", "membership", 'raft.follow("")'),
-        ("removed-leader", "membership", "nursery.start_soon(self.finish_removals)"),
-        ("missed-removal", "gossip", "self.adopt(theirs)"),
-        ("rival-changes", "membership", "raise EtcdError(101"),
-        ("removal-crash", "membership", "self.raft.commit_index = max("),
-        ("restore", "backup", "await self.catch_up_with_log()"),
-        ("restore", "backup", "self.cluster_id = cluster_id"),
-        ("restore", "backup", "self.send = lambda"),
+        ("join", "raft", "self.quorum = len(voters)"),
+        ("join", "raft", "self.peers = [name for"),
+        ("join", "raft", "self.next_index = {peer"),
+        ("join", "raft", "self.match_index = {peer"),
+        ("join", "state", "self.roster.restore(roster)"),
+        ("join", "etcd", "self.nursery.start_soon(self.membership.publish"),
+        ("removed-leader", "raft", 'self.follow("")'),
+        ("missed-removal", "cluster/transport", "self.peers.send(message.sender, Removed())"),
+        ("missed-removal", "cluster/transport", "self.removed.set()"),
+        ("rival-changes", "raft", "return  # the members change"),
+        ("removal-crash", "etcd", "self.raft.save_commit()"),
+        ("removal-crash", "cluster/membership", "return any(index"),
+        ("restore", "cluster/backup", "await member.reads.catch_up()"),
     ],
 )
 def test_a_scenario_fails_without_the_line_that_it_is_about(name, file, line, tmp_path):
-    file = f"layers/{file}.py"
+    file = f"{file}.py"
     (whole,) = re.findall(f"{re.escape(line)}.*", (FOLDER / file).read_text())
     (scenario,) = find_scenarios(name)
     verdict = try_scenario(scenario, copy_with(tmp_path, file, {whole: "pass"}))
     assert verdict.outcome == "failed"
 
 
-def test_deleting_a_line_of_a_layer_opens_the_run_that_needed_it(tmp_path):
-    line = "        raft.quorum = len(roster.urls) // 2 + 1\n"
-    search = Search(Watcher(copy_with(tmp_path, "layers/membership.py", {line: ""})))
+def test_deleting_a_line_about_members_opens_the_run_that_needed_it(tmp_path):
+    line = "        self.quorum = len(voters) // 2 + 1\n"
+    search = Search(Watcher(copy_with(tmp_path, "raft.py", {line: ""})))
     while not (search.found or search.poll()):
         pass
     assert "2 of 4 copies" in search.found.failure

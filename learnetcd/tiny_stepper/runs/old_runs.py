@@ -18,6 +18,8 @@ from learnetcd.tiny_stepper.runs.replay import find_obstacle
 from learnetcd.tiny_stepper.runs.run import TinyRun
 
 LEASE_ID = re.compile(r'"(?:lease|id)": ([1-9]\d*)')
+DEAD_FIELD = re.compile(r', "(renewals|seconds)": null')
+"""What a request about a lease had up to 0.20."""
 MAX_EXTRA_STEPS = 100
 MAX_BASE = 10_000
 """0.20 named an added member after a log index, which no stepped run takes this far."""

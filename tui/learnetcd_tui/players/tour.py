@@ -121,7 +121,7 @@ def _describe(frame: Frame) -> _Cluster:
     down = [member for member in frame.members if member.status == "crashed"]
     tiles = (tile for member in frame.members for tile in member.log)
     has_written = any(tile.is_committed and not tile.is_no_op for tile in tiles)
-    has_written |= any(member.snapshot_index for member in frame.members)  # it replaces the tiles
+    has_written |= any(member.snapshot_index > 1 for member in frame.members)  # it replaces tiles
     return _Cluster(frame, leader, down, has_written)
 
 
