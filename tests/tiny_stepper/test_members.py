@@ -51,7 +51,10 @@ def test_each_count_goes_by_its_owners_roster(name):
     for number, moment in enumerate(run.moments):
         beat = moment.beat
         assert not beat.after.violation
-        assert not re.search(r"[0-9a-f]{15}|But entry|Your code|The message is|changes no key", beat.caption + beat.why)
+        assert not re.search(
+            r"[0-9a-f]{15}|But entry|Your code|The message is|changes no key",
+            beat.caption + beat.why,
+        )
         for meter in beat.after.meters:
             roster = moment.states[beat.after.name(meter.owner)].roster
             assert (meter.slots, meter.needed) == (len(roster), len(roster) // 2 + 1)
@@ -65,6 +68,8 @@ def test_a_member_counts_before_it_starts_and_catches_up_by_snapshot():
     assert [(meter.needed, meter.slots) for meter in standing_meters(beat.after)] == [(3, 4)]
     assert beat.code.function == "set_voters"
     assert "synced its commit index" in beat.why
+    assert not any("removed" in text for text in beat_with("join", "commits x=1").differences)
+    assert any("removed" in text for text in beat_with("missed-removal", "tells S2").differences)
     assert beat_with("join", "S4 installs the snapshot")
     assert beat_with("join", "S4 learns the roster from the snapshot: S1, S2, S3 and S4.")
 
@@ -100,7 +105,9 @@ def test_a_commit_record_takes_no_step_and_is_no_risk():
         while not run.moment.has_caught_up or not run.moment.is_quiet:
             run.next()
         run.perform(Command("crash", "S1"))
-        return [(beat.kind, beat.focus, beat.topic, beat.why) for beat in run.beats()][1:]
+        return [(beat.kind, beat.topic, beat.why, len(beat.occurrences)) for beat in run.beats()][
+            1:
+        ]
 
     assert beats(layers=True) == beats(v3=True) == beats()
 

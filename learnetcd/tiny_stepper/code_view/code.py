@@ -175,7 +175,7 @@ def _landmarks(step: Step) -> list[Landmark]:
         case "request":
             return [Landmark(calls="submit"), Landmark(method="handle_key", calls="get")]
         case "response":
-            return [Landmark(calls="render_error"), Landmark(calls="render_event")]
+            return [Landmark(calls=name) for name in ("render_error", "render_event", "render")]
         case "fsync" if step.gate:
             method = "replace" if step.gate.is_directory else "write_and_sync"
             others = (Landmark(calls=name) for name in ("fsync", "fdatasync", "run_sync"))

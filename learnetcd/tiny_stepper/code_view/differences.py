@@ -8,8 +8,8 @@ from learnetcd.tiny_stepper.simulation.machine import Machine
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.tracer import Function
 
-ALWAYS_RUNNING = ("layers/membership.py", "layers/gossip.py")
-"""Their tasks and overrides run in most steps, but matter only in those that show their code."""
+ALWAYS_RUNNING = ("cluster/transport.py",)
+"""It checks every message, but matters only in the steps that show its code."""
 
 
 def differences_in(machine: Machine, shown: Call | None) -> tuple[str, ...]:

@@ -112,7 +112,7 @@ def _log(state: State, own: Entry | None) -> Holding:
         _item(entry, "good" if entry.index <= state.commit_index else "active", own)
         for entry in entries
     )
-    if_empty = Text("log: compacted" if state.log.snapshot.index else "log: empty", "muted")
+    if_empty = Text("log: compacted" if state.log.snapshot.index > 1 else "log: empty", "muted")
     return Holding(tuple(items), if_empty, has_earlier=entries != state.log.entries)
 
 
