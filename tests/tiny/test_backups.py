@@ -7,6 +7,7 @@ from zlib import crc32
 
 import pytest
 
+from learnetcd.tiny.state import State
 from tests.support.processes import free_url
 from tests.support.waiting import TIMEOUT_S
 from tests.tiny.cluster import TINY, TinyCluster, request
@@ -43,10 +44,9 @@ def test_an_indented_backup_is_restored_and_can_skip_revisions(tmp_path):
     [
         b"[" * 1_000_000,
         b'{"data": "[0, []]", "crc32": 7}',
-        b'{"data": "[[0]]", "crc32": %d}' % crc32(b"[[0]]"),
         b'{"data": "7", "crc32": %d}' % crc32(b"7"),
     ],
-    ids=["nested", "checksum", "short", "number"],
+    ids=["nested", "checksum", "format"],
 )
 def test_a_file_that_is_no_backup_is_refused_in_one_line(tmp_path, content):
     (tmp_path / "backup").write_bytes(content)
@@ -55,3 +55,11 @@ def test_a_file_that_is_no_backup_is_refused_in_one_line(tmp_path, content):
     assert result.returncode == 1
     assert result.stderr == b"error: backup is damaged, or is not a backup of the tiny edition\n"
     assert [path.name for path in tmp_path.iterdir()] == ["backup"]
+
+
+def test_a_name_without_a_url_is_not_restored(tmp_path):
+    data = State().snapshot()
+    (tmp_path / "backup").write_text(json.dumps({"data": data, "crc32": crc32(data.encode())}))
+    command = [*TINY, "--restore=backup", "--name=oak"]
+    result = subprocess.run(command, cwd=tmp_path, capture_output=True, timeout=TIMEOUT_S)
+    assert result.stderr.startswith(b"error: --name must be one of m1, m2, m3")

@@ -7,6 +7,7 @@ import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, contextmanager, suppress
+from copy import copy
 from http.client import HTTPException
 from itertools import count
 from threading import Event
@@ -319,6 +320,21 @@ def test_one_command_restarts_a_replacement_at_its_own_port_and_says_so(tmp_path
         new.put("/a", "1")  # this needs both
         assert listed(first).keys() == {first.peer_url, new.peer_url}
         assert f"m2 stays at {new.peer_url}" in output()
+
+
+def test_one_command_gives_the_ports_of_a_member_that_missed_its_removal_to_its_heir(tmp_path):
+    folder = tmp_path / "data"
+    first, old = (launched_member(folder, name) for name in ("m1", "m2"))
+    heir = copy(old)
+    heir.name, heir.data = "m3", folder / "m3"
+    with whole_cluster(folder, [first, old]) as output, closing(heir):
+        remove(first, old)
+        wait_until(lambda: REMOVED in output(), output)
+        (old.data / "removed").unlink()
+        join(heir, first)
+    with whole_cluster(folder, [first, old], running=[first, heir]) as output:
+        heir.put("/a", "1")  # this needs both
+        assert "has taken the place of m2" in output()
 
 
 @pytest.mark.parametrize("is_beside", [False, True], ids=["elsewhere", "beside"])

@@ -82,7 +82,7 @@ def read_backup(file: Path) -> State:
     """Read a file from `GET /backup`, or from `etcdctl snapshot save`, which appends a hash."""
     content = file.read_bytes()
     content = content.removesuffix(sha256(content[:-HASH_BYTES]).digest())
-    with suppress(ValueError, RecursionError):
+    with suppress(ValueError, TypeError, LookupError, RecursionError):
         match json.loads(content):
             case {"data": str(data), "crc32": int(checksum)} if checksum == crc32(data.encode()):
                 state = State()

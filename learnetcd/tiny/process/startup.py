@@ -55,9 +55,7 @@ async def begin(options: Namespace) -> tuple[Identity, Snapshot]:
 
     Differs: etcd joins only with --initial-cluster-state existing, and otherwise fails.
     """
-    if options.name not in options.initial_cluster:
-        names = ", ".join(options.initial_cluster)
-        raise BootstrapError(f"--name must be one of {names}, or come with --initial-cluster")
+    check_name(options)
     urls, url = list(options.initial_cluster.values()), options.initial_cluster[options.name]
     token = options.initial_cluster_token
     founder, snapshot = bootstrap.found(urls, url, token or DEFAULT_TOKEN, State())
@@ -70,6 +68,13 @@ async def begin(options: Namespace) -> tuple[Identity, Snapshot]:
     if token and options.initial_cluster_state != "existing":
         raise BootstrapError(bootstrap.FOREIGN.format(url))
     return us, empty
+
+
+def check_name(options: Namespace) -> None:
+    """Refuse a new member for which the flags have no peer URL."""
+    if options.name not in options.initial_cluster:
+        names = ", ".join(options.initial_cluster)
+        raise BootstrapError(f"--name must be one of {names}, or come with --initial-cluster")
 
 
 async def locate(options: Namespace, us: Identity, own: Report) -> Identity:
@@ -120,6 +125,7 @@ async def found_all(options: Namespace, state: State, salt: str = "") -> None:
     """Fill the directory of every founder, or with --name, of that one."""
     root, urls = options.data_dir, options.initial_cluster
     if options.name:  # founders that are set up one by one can agree only through their flags
+        check_name(options)
         directories = {options.name: root}
         token = options.initial_cluster_token or DEFAULT_TOKEN
     else:  # with the same token, a member of an earlier cluster would pass for one of ours
