@@ -334,7 +334,7 @@ def test_one_command_gives_the_ports_of_a_member_that_missed_its_removal_to_its_
         join(heir, first)
     with whole_cluster(folder, [first, old], running=[first, heir]) as output:
         heir.put("/a", "1")  # this needs both
-        assert "has taken the place of m2" in output()
+        assert "m2 is not started" in output()
 
 
 @pytest.mark.parametrize("is_beside", [False, True], ids=["elsewhere", "beside"])
