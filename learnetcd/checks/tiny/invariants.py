@@ -63,7 +63,7 @@ class Invariants:
         # that it could be: if all members crashed now, one that lacks it could win an election.
         logs = {member: disk.log for member, disk in self.cluster.disks.items()}
         for candidate, log in logs.items():
-            voters = [voter for voter in logs if _last_position(log) >= _last_position(logs[voter])]
+            voters = [voter for voter in logs if last_position(log) >= last_position(logs[voter])]
             if len(voters) >= QUORUM and not contains(log, entry):
                 holders = " and ".join(member for member in logs if contains(logs[member], entry))
                 raise ViolationError(
@@ -74,7 +74,8 @@ class Invariants:
                 )
 
 
-def _last_position(log: Log) -> tuple[int, int]:
+def last_position(log: Log) -> tuple[int, int]:
+    """What a voter compares (§5.4.1)."""
     return log.last.term, log.last.index
 
 
