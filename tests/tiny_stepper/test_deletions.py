@@ -8,12 +8,7 @@ import pytest
 from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.tiny_stepper.scenarios.catalog import SCENARIOS
 from learnetcd.tiny_stepper.scenarios.reasons import read_reasons, statements
-from tests.tiny_stepper.test_mechanical_changes import (
-    EXCUSED,
-    MUTANTS,
-    failing_scenario,
-    sources_with,
-)
+from tests.tiny_stepper.test_mechanical_changes import EXCUSED, MUTANTS, failing_run
 
 FILES = ("raft.py", "member.py", "wal.py", "store.py")
 
@@ -57,7 +52,8 @@ def without_line(name):
 def test_a_deletion_has_a_run_that_fails(name):
     likely = [one for pattern, names in LIKELY.items() if re.search(pattern, name) for one in names]
     scenarios = sorted(SCENARIOS, key=lambda scenario: scenario.name not in likely)
-    assert failing_scenario(sources_with(*DELETIONS[name]), scenarios)
+    scenario, _ = failing_run(name, *DELETIONS[name], scenarios)
+    assert scenario
 
 
 def test_each_excuse_names_a_statement():

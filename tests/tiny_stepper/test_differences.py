@@ -25,6 +25,17 @@ def test_a_snapshot_s_difference_waits_for_a_snapshot():
     assert told == [*[False] * run.number, True]
 
 
+def test_a_whole_member_s_routine_work_adds_no_difference():
+    def told(**options):
+        run = open_run(**options)
+        while not run.moment.has_caught_up:
+            run.next()
+        return {text for moment in run.moments[1:] for text in moment.beat.differences}
+
+    (added,) = told(v3=True) - told()
+    assert "each lease" in added
+
+
 def test_a_difference_is_read_from_the_source(tmp_path):
     run = open_run(copy_with(tmp_path, "raft.py", {"(pre-vote)": "(a poll)"}))
     run.perform(Command("time_out", "S1"))

@@ -1,4 +1,4 @@
-"""Mechanical changes outside raft.py: the TUI's search finds each, or `survivors.txt` says why not.
+"""Mechanical changes of the core and of v3: the search finds each, or `survivors.txt` says why not.
 
 A checksum of its name decides whether a change is in the sample, so an edit elsewhere does not.
 `make long` also tries all the others, of which the search must find most.
@@ -13,19 +13,15 @@ from zlib import crc32
 import pytest
 
 from learnetcd.checks.tiny import exchanges
-from learnetcd.tiny_stepper.loading.imports import simulated_files
+from learnetcd.tiny_stepper.loading.imports import V3_FILES
 from learnetcd.tiny_stepper.loading.sources import read_sources
 from learnetcd.tiny_stepper.scenarios.catalog import RESPONSES
 from learnetcd.tiny_stepper.scenarios.comparison import COMPARED_FILES, Comparison
 from learnetcd.tiny_stepper.scenarios.purposes import functions
-from learnetcd.tiny_stepper.scenarios.search import (
-    V3_STORE,
-    v2_scenarios_for,
-    v3_scenarios_for,
-)
-from learnetcd.tiny_stepper.scenarios.trial import Trial
+from learnetcd.tiny_stepper.scenarios.search import V3_STORE, stories_for, v2_scenarios_for
+from learnetcd.tiny_stepper.scenarios.trial import try_scenario
 from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
-from learnetcd.util.edits import released_texts, write_released
+from learnetcd.util.edits import RELEASED, released_texts, write_released
 from tests.checks.raft_lab.mutation import mutate
 
 ONE_IN = 40
@@ -33,7 +29,7 @@ ONE_IN = 40
 
 def changes(keep):
     """Yield the name, the file and the new text of each change whose name is kept."""
-    for file in sorted(set(simulated_files(v3=True)) - {"raft.py"}):
+    for file in sorted({*RELEASED, *V3_FILES} - {"raft.py"}):
         tree = ast.parse(released_texts()[file])
         for place, function in functions(tree):
             for change in mutate(function, is_tiny=False):
@@ -56,15 +52,15 @@ def finding(file, text):
 
 
 def findings(file, folder):
-    is_v3 = file.startswith("v3/")
+    is_v3 = file in V3_FILES
     sources = read_sources(folder, v3=is_v3)
     if file in V3_STORE:
         comparison = StoreComparison(sources, folder)
         list(comparison.play())
         yield comparison.problem
     yield from (str(each) for each in exchanges.compare(folder) if each.differs)
-    for scenario in v3_scenarios_for({file}) if is_v3 else v2_scenarios_for({file}):
-        if Trial.unwatched(scenario, sources).finish().outcome == "failed":
+    for scenario in stories_for({file}) if is_v3 else v2_scenarios_for({file}):
+        if try_scenario(scenario, folder).outcome == "failed":
             yield scenario.name
     if file in COMPARED_FILES and Comparison(sources).finish():
         yield RESPONSES

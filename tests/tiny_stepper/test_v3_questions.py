@@ -53,7 +53,7 @@ def boxes(run, moment):
     [
         (READ, "S1", [], ["confirm", "confirm", "catch up", "read"]),
         (TXN, "S1", [], ["confirm", "confirm", "catch up", "read"]),
-        (READ, "S2", ["read index?", "read index 3"], ["ask", "confirm", "catch up", "read"]),
+        (READ, "S2", ["read index?", "read index 4"], ["ask", "confirm", "catch up", "read"]),
         (RENEW, "S1", [], ["confirm", "confirm"]),
         (RENEW, "S2", ["renew", "TTL 600 s"], ["ask", "confirm"]),
     ],
@@ -105,8 +105,8 @@ def test_a_follower_waits_for_its_read_index():
     beats = presses(run, settle(run, v3_command(READ, "S2")))
     waits, reaches = [beat for beat in beats if beat.topic == "read-index"][1:]
     assert "waits until" in waits.caption
-    assert [need.read_index for need in waits.after.needs] == [4]
-    assert "applies x=2, and so reaches its read index, 4" in reaches.caption
+    assert [need.read_index for need in waits.after.needs] == [5]
+    assert "applies x=2, and so reaches its read index, 5" in reaches.caption
 
 
 def test_a_read_that_arrives_during_a_round_waits_for_the_next():

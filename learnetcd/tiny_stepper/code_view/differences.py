@@ -3,24 +3,25 @@
 import ast
 from functools import lru_cache
 
-from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.simulation.machine import Machine
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.tracer import Function
 
-ALWAYS_RUNNING = ("cluster/transport.py",)
-"""It checks every message, but matters only in the steps that show its code."""
+ROUTINE = (
+    "Transport.admits",
+    "Etcd.save_records",
+    "Clocks.expire",
+    "Keys.propose_syncs",
+    "Raft.set_voters",
+)
+"""They run with each input, tick or start, but matter only in the steps that show their code."""
 
 
 def differences_in(machine: Machine, shown: Call | None) -> tuple[str, ...]:
     """Those of a member's latest step. The call that Code shows comes first, then its callers."""
     callers = {caller.function for caller in shown.callers} if shown else set()
     calls = [call for call in machine.activity.calls if _difference(call.definition)]
-    calls = [
-        call
-        for call in calls
-        if file_name(call.path) not in ALWAYS_RUNNING or (shown and shown.path == call.path)
-    ]
+    calls = [call for call in calls if call is shown or call.qualified_name not in ROUTINE]
     calls.sort(key=lambda call: (call is not shown, call.function not in callers))
     return tuple(dict.fromkeys(_difference(call.definition) for call in calls if _has_acted(call)))
 

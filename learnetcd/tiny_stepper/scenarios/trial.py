@@ -85,7 +85,9 @@ class Trial:
         if self._scenario.name == RESPONSES:  # it may have shrunk to one request
             return
         states = [state for moment in self.run.moments for state in moment.states.values()]
-        if self._scenario.snapshot_count and not any(state.log.snapshot.index for state in states):
+        first = states[0].log.snapshot.index  # a whole member begins with a snapshot
+        has_later = any(state.log.snapshot.index > first for state in states)
+        if self._scenario.snapshot_count and not has_later:
             raise ScenarioSkippedError(
                 "No member took a snapshot, although the scenario lowers `SNAPSHOT_COUNT`."
             )
