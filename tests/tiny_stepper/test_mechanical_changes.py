@@ -27,7 +27,11 @@ MUTANTS = mutants(DESIGNS["tiny"])
 HARMLESS = [name for name in MUTANTS if name in listed("harmless")]
 EXCUSED = listed("harmless") | listed("out of reach")
 WRONG = [name for name in MUTANTS if name not in EXCUSED]
-LIKELY = {"CHANGE|propose": "rival-changes", "leader not|follow": "removed-leader", "save": "removal-crash"}
+LIKELY = {
+    "CHANGE|propose": "rival-changes",
+    "leader not|follow": "removed-leader",
+    "save": "removal-crash",
+}
 """The story to try first, by a pattern in a change's name. This only saves time."""
 
 

@@ -7,7 +7,7 @@ import pytest
 from learnetcd.tiny_stepper.loading.imports import PROCESS_FILES
 from learnetcd.tiny_stepper.loading.sources import read_sources, with_changes
 from learnetcd.tiny_stepper.scenarios.purposes import OTHER_LINES, functions, read_purposes
-from learnetcd.tiny_stepper.scenarios.reasons import find_purpose
+from learnetcd.tiny_stepper.scenarios.reasons import edits_membership, find_purpose, find_reason
 from learnetcd.util.edits import code_lines, released_texts
 from tests.tiny_stepper.copies import copy_with
 
@@ -50,3 +50,18 @@ def test_each_function_has_a_purpose_and_each_piece_is_in_its_code(file):
 def test_an_edit_finds_the_purpose_of_its_line(file, old, new, words, tmp_path):
     sources = with_changes(read_sources(copy_with(tmp_path, file, {old: new}), v3=True))
     assert words in find_purpose(sources, *sources.changes)
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "concerns_members", "kind"),
+    [
+        ("self.quorum += 1", "pass", True, "out of reach"),
+        ("return  # the members change one at a time", "pass", True, "unknown"),
+        ("self.election_elapsed += 1", "self.election_elapsed += 2", False, "harmless"),
+    ],
+)
+def test_an_edit_of_raft_may_need_a_change_of_members(old, new, concerns_members, kind, tmp_path):
+    sources = with_changes(read_sources(copy_with(tmp_path, "raft.py", {old: new})))
+    assert edits_membership(sources) == concerns_members
+    assert find_reason(sources).kind == kind
+    assert find_reason(sources).text
