@@ -53,7 +53,8 @@ class RosterInvariants(Invariants):
         self.checked_index = entry.index
         logs = {member: disk.log for member, disk in self.cluster.disks.items()}
         for candidate, member in self.cluster.members.items():
-            if contains(logs[candidate], entry):
+            # One that is still saving will apply what is committed before it can campaign.
+            if contains(logs[candidate], entry) or member.applied_index < member.raft.commit_index:
                 continue
             position, roster = last_position(logs[candidate]), member.roster.urls
             voters = [voter for voter in roster if position >= last_position(logs[voter])]
