@@ -8,5 +8,5 @@ Its parser is in `learnetcd.util.shell`, because the tiny edition's prompt uses 
 | see how commands wait | `context`, `scheduler`, `journal`, `streams`, `job_control` |
 | work with files | `file_system`, `file_commands`, `permissions`, `listings` |
 | work with text | `arguments`, `utilities`, `filters`, `grep`, `patterns`, `jq` |
-| help with a line from a guide | `hints` |
+| help with a line from a guide | `hints`, `stray_lines` |
 """

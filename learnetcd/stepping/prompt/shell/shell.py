@@ -9,7 +9,7 @@ from dataclasses import replace
 
 from learnetcd.stepping.prompt import terminals
 from learnetcd.stepping.prompt.cluster import etcdctl_lines, faults
-from learnetcd.stepping.prompt.shell import hints, job_control
+from learnetcd.stepping.prompt.shell import hints, job_control, stray_lines
 from learnetcd.stepping.prompt.shell.context import Context
 from learnetcd.stepping.prompt.shell.file_system import HOME, FileSystem, Tree
 from learnetcd.stepping.prompt.shell.interpreter import run_script, run_words
@@ -58,6 +58,7 @@ class Shell:
         """The time at which the latest line counts as done, even if the cluster is still active."""
         self._unfinished = ""
         """The lines so far of a command that has several."""
+        self._stray_lines = stray_lines.StrayLines()
         self._foreground: Job | None = None
         self._input = Reader(Pipe())
         """The foreground job's stdin."""
@@ -180,12 +181,24 @@ class Shell:
             terminal = self._implied_terminal(text)
         elif self._reading_job and self._reading_job.terminal != terminal:
             self._leave_foreground(self._reading_job)
+        is_stray = self._is_stray_write(text)
         self._terminal = terminal
         self.transcript.add("command", typed, self._echoed_ps1(prefix, text))
         self.transcript.unlabeled = terminal
         for note in typography_notes(text):
             self.transcript.add("hint", note)
-        self._dispatch(terminal, text)
+        if is_stray:
+            self.transcript.add("error", stray_lines.NOT_RUN.format(text.strip()))
+        else:
+            self._dispatch(terminal, text)
+
+    def _is_stray_write(self, text: str) -> bool:
+        """Whether a line is a write that was meant for a rejected transaction."""
+        if self._reading_job and text not in (INTERRUPT, END_OF_INPUT):
+            self._stray_lines.note_input(text)
+            return False
+        line = self._unfinished + text
+        return self._stray_lines.is_stray_write(line, has_failed=self.has_failed)
 
     def _abandon_unsent_command(self) -> None:
         """End the foreground command if the next line comes before it has sent a request.

@@ -206,3 +206,40 @@ def test_a_narrowed_table_shows_the_sizes_that_raised_an_alarm():
 def test_words_that_etcdctl_ignores_are_named(prompt):
     lines = prompt.run("put tea green and hot --endpoints S1")
     assert any("'and hot'" in hint for hint in texts(lines, "hint"))
+
+
+@pytest.mark.parametrize(
+    "start",
+    [
+        "etcdctl txn -i\nmod(a) = 0\n",
+        'Ann$ etcdctl txn -i\nmod("a") = "2"\nnonsense\nmod("b") = "0"\n',
+        'etcdctl txn -i\n\nmod("a") = "2"\n',
+        'etcdctl txn -i\nmod("a") = "9"\n\nset a 2\nget a',
+        'etcdctl txn --wrong\nmod("a") = "2"\n',
+        "etcdctl txn --wrong\n",
+        'etcdctl tnx -i\nmod("a") = "2"\n',
+    ],
+)
+def test_no_line_of_a_rejected_transaction_writes(prompt, start):
+    for line in f"{start}\nput a x\n\nput a y\ndel a\n".split("\n"):
+        prompt.enter(line)
+    assert "`etcdctl put a x`" in " ".join(texts(prompt.lines(), "error"))
+    assert texts(prompt.run("get a")) == ["a", "1"]
+    assert texts(prompt.run("etcdctl put a x\nput a y")) == ["OK", "OK"]
+
+
+@pytest.mark.parametrize(
+    "earlier",
+    [
+        'txn\nmod("a") = "9"\n\n\n',
+        "txn\n\nput b 1 --lease=7\n\n",
+        "txn\n^C",
+        "txn --help",
+        "get txn",
+        "echo wrong | txn",
+        "txn <<EOF\nwrong\nEOF",
+    ],
+)
+def test_a_write_runs_after_a_transaction_that_has_left_no_lines(prompt, earlier):
+    prompt.run(earlier)
+    assert texts(prompt.run("put a 2")) == ["OK"]
