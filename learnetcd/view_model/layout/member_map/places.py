@@ -91,9 +91,14 @@ class Places(Wiring):
                 yield from self.beside_peer(link, len(text))
             return
         width = width_in_cells(text) + PADDING
-        if tile.row in self.peer_ids:  # only its latest step, which covers none of its contents
+        if tile.row in self.peer_ids:  # a step covers none of its contents
             frame = self.frames[tile.row]
-            yield Area.of_line(frame.left + 1, frame.bottom, min(width, frame.width - BORDERS))
+            below = Area.of_line(frame.left + 1, frame.bottom, min(width, frame.width - BORDERS))
+            yield below
+            # The leader has two steps, and without its first, the numbers would have a gap.
+            above = below._replace(top=frame.top - 1, bottom=frame.top - 1)
+            if tile.row == self.leader and not above.touches(self.frames[self.clients[0].id]):
+                yield above
             return
         if wire := self._wire_of(tile):
             yield self.on_wire(wire, min(width, self.frames[tile.row].width))
