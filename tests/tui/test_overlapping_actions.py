@@ -21,6 +21,7 @@ from learnetcd_tui.painters.diagram.cards import CARD_ROWS
 from learnetcd_tui.painters.diagram.drawing import Viewport
 from learnetcd_tui.painters.timeline import draw_timeline
 from learnetcd_tui.players.player import Player
+from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tiny_stepper.copies import play_until
 from tests.tui.test_diagram import played, rows_of
 
@@ -86,6 +87,30 @@ def check_run(seed):
 @pytest.mark.parametrize("seed", [0, 1, 9, 13])
 def test_a_caption_names_the_action_and_no_message_or_row_goes_missing(seed):
     check_run(seed)
+
+
+@pytest.mark.parametrize("seed", range(6))
+def test_the_tiny_editions_caption_names_the_write_that_was_just_sent(seed):
+    rng = random.Random(seed)
+    controller = TinyController(open_run())
+    for number in range(10, 22):
+        for _ in range(rng.randrange(5)):
+            controller.next()
+        puts = [action for action in controller.run.actions() if action.verb == "put"]
+        controller.perform(rng.choice(puts), f"x={number}")
+        assert f"x={number}" in controller.view().beat.caption
+
+
+def test_a_write_does_not_hide_the_response_to_the_previous_one():
+    controller = TinyController(open_run())
+    while not controller.run.moment.leader:
+        controller.next()
+    put = next(action for action in controller.run.actions() if action.verb == "put")
+    controller.perform(put, "x=1")
+    while controller.run.moment.next_gate != "response":
+        controller.next()
+    controller.perform(put, "x=2")
+    assert re.search("x=2.*x=1: 201 Created", controller.view().beat.caption)
 
 
 def words(stage):

@@ -5,7 +5,7 @@ from learnetcd.tiny_stepper.captions.changes import clauses, joined
 from learnetcd.tiny_stepper.captions.words import Words, first_that_fits, members, short
 from learnetcd.tiny_stepper.simulation.client import TIMEOUT, Request
 from learnetcd.view_model import wording
-from learnetcd.view_model.model.sentence import READER, Actor, Noun, compose
+from learnetcd.view_model.model.sentence import READER, Actor, Noun, Sentence, compose
 
 
 def describe_request(step: Step, request: Request) -> Words:
@@ -39,6 +39,12 @@ def describe_forwarded_request(request: Request, leader: str) -> str:
     """The caption of a request together with the step in which a follower passes it on."""
     template = wording.SENDS + ", which forwards it to {leader}."
     return _say(template, request, "A client", leader=members(leader).name)
+
+
+def describe_request_before(request: Request, news: str) -> str:
+    """The caption of a request together with a step that concerns an earlier one."""
+    sent = _say(wording.SENDS + ".", request, "A client")
+    return first_that_fits(Sentence(sent, " ", news), sent)
 
 
 def describe_response(request: Request) -> Words:
