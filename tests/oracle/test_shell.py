@@ -42,6 +42,7 @@ echo YQ==Yg== | base64 --decode; echo; echo '!' | base64 -d; echo $?
 echo a > /dev/stdout; echo b > /dev/stderr; echo c >&2; cat /dev/null
 touch f; for m in +x go-rx u=r,g+wX -x =rw 40; do chmod $m f; ls -l f | cut -d' ' -f1; done
 echo abcd | grep -oE 'a|ab|abc'; echo aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa | grep -cE '(a+)+b'
+echo $'a\tb\\n'c "$'a'" $''; cat <<< $'1\n2'
 cat <<< "a  b"; echo 2 >f; cat f
 if false; then echo a; elif true; then echo b; fi; until true; do echo c; done; { echo d; } | cat
 false & wait $!; echo $?; { sleep 0.1; false; } & wait; echo $?; wait 99999; echo $?
@@ -64,7 +65,8 @@ REFUSED = {
     "character class": ["echo [[:digit:]]"],
     "special parameter": ["echo $$", "echo $#", 'echo "$@"', "echo $*", "echo $-"],
     "the variable": ["echo $RANDOM", "echo $USER", "echo $0", "echo $((RANDOM % 2))"],
-    "dollar quotes": ["echo $'a\\n'", 'echo $"a"'],
+    "dollar quotes": ['echo $"a"'],
+    "the escape": ["echo $'\\x41'", "echo $'\\''"],
     "arithmetic": ["((x = 1))", "echo $[1]", *(f"echo $(({x}))" for x in ("010", "++x", "2**3"))],
     "redirection": ["echo 3>f", "echo >&f", "cat <&0", "echo >|f", "echo |& cat", "cat 0<f"],
     "process substitution": ["cat <(echo a)", "cat < <(echo a)"],

@@ -5,6 +5,8 @@ import asyncio
 import pytest
 
 from learnetcd.errors import UserError
+from learnetcd.etcd.etcdctl.v3.programs import ETCDCTL
+from learnetcd.stepping.prompt.cluster.etcdctl_lines import reason_for_real_machine
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.edits.watcher import Watcher
 from learnetcd.tiny_stepper.frames.v3_clients import outcome_label
@@ -15,6 +17,7 @@ from learnetcd.view_model.pictures import DATA, INSIDE, RAFT
 from learnetcd_tui.app.etcdctl_prompt import send_input
 from learnetcd_tui.app.tiny_application import TinyApplication
 from learnetcd_tui.players.tiny_controller import TinyController
+from tests.stepping.stage.model.test_member_map import assert_has_no_gap
 from tests.tui.screen_helpers import SMALL
 from tests.tui.terminal_user import use
 
@@ -51,6 +54,7 @@ etcdctl txn -i
             f"{TRANSACTION}\nget tea",
             [api.Txn([api.Compare("tea", "version", "=", 0)], [PUT], [GET]), GET],
         ),
+        (r"put tea $'a\tb'", [api.Put("tea", "a\tb")]),
         ("lease keep-alive --once 7; lease timetolive 7", [api.Renew(7), api.TimeLeft(7)]),
     ],
 )
@@ -107,6 +111,41 @@ def test_a_part_that_cannot_run_is_named(text, part):
     with pytest.raises(UserError) as error:
         parse_input(text)
     assert part in str(error.value)
+
+
+@pytest.mark.parametrize(
+    "text", ["put a `date`", "put a {1..3}", "get <(ls)", "(get a)", "[[ a ]]", "put a $[1]"]
+)
+def test_no_error_advises_syntax_that_this_prompt_lacks(text):
+    with pytest.raises(UserError, match="does not support") as error:
+        parse_input(text)
+    assert "se `" not in str(error.value)
+    assert "pipe" not in str(error.value)
+
+
+@pytest.mark.parametrize("verb", [*ETCDCTL.subcommands(""), "snapshot save", "check perf"])
+def test_the_full_editions_prompt_is_advised_only_for_what_it_has(verb):
+    message = ""
+    try:
+        parse_input(f"ETCDCTL_API=3 etcdctl {verb} a")
+    except UserError as error:
+        message = str(error)
+    assert "Only the full edition" not in message  # real tiny members have more than this prompt
+    if reason_for_real_machine([*verb.split(), "a"]):
+        assert "full edition" not in message
+
+
+@pytest.mark.parametrize("command", ["set x 1", "put x 1", "get x"])
+@pytest.mark.parametrize("name", ["S1", "S2"])
+def test_inside_skips_no_number_for_a_request_before_the_first_election(command, name):
+    typed = parse_input(command)
+    controller = TinyController(Watcher(None).run if typed.is_v2 else open_run(v3=True))
+    controller.show(INSIDE)
+    controller.run.etcdctl(name, typed.commands[0])
+    while controller.run.moment.requests[0].expects_response:
+        controller.next()
+        assert_has_no_gap(controller.view().beat.board)
+    assert "respond" in controller.view().beat.board.verbs
 
 
 def test_v2_commands_are_read_by_the_same_shell():

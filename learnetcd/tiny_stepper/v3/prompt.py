@@ -41,7 +41,7 @@ from learnetcd.tiny_stepper.frames.v3_labels import lease_name
 from learnetcd.tiny_stepper.keys import etcdctl
 from learnetcd.tiny_stepper.keys.prompt import REFUSALS, parse_key_command, verb_first
 from learnetcd.tiny_stepper.members.prompt import ARGUMENTS, parse_member_command
-from learnetcd.tiny_stepper.v3.shell import Shell, only_full_edition
+from learnetcd.tiny_stepper.v3.shell import Shell, not_at_this_prompt
 from learnetcd.util.shell.pasted import Unwrapped
 from learnetcd.util.shell.syntax import ShellError
 from learnetcd.util.text import join_with_and
@@ -226,7 +226,11 @@ def _parse_call(name: str, rest: list[str], command: Unwrapped, shell: Shell) ->
     if name.partition(" ")[0] in ("user", "role", "auth"):
         raise UserError(NO_ACCOUNTS)
     if verb and name not in VERBS:
-        raise only_full_edition(f"`{name}`")
+        from learnetcd.stepping.prompt.cluster import etcdctl_lines  # lazy: it loads the simulator
+
+        if reason := etcdctl_lines.reason_for_real_machine([*name.split(), *rest]):
+            raise UserError(f"{reason}. {etcdctl_lines.REAL_MACHINE}")
+        raise not_at_this_prompt(f"`{name}`")
     if verb is None:
         hint = did_you_mean(name, [*VERBS, *etcdctl.VERBS])
         raise UserError(f"{EXPECTED}, but got {name or shell.line.strip()!r}. {hint}".strip())
@@ -247,7 +251,7 @@ def _parse_call(name: str, rest: list[str], command: Unwrapped, shell: Shell) ->
         shell.notes.append(PUT_SYNTAX)
     _check_count(name, arguments)
     if "snapshot" in flags:
-        raise only_full_edition("--snapshot")
+        raise not_at_this_prompt("--snapshot")
     if "user" in flags or "password" in flags:
         raise UserError(NO_ACCOUNTS)
     shell.check_set(arguments)

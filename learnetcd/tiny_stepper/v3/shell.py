@@ -12,15 +12,23 @@ from collections.abc import Iterator
 
 from learnetcd.errors import UserError
 from learnetcd.util.shell import pasted
-from learnetcd.util.shell.parser import PASTED_PROMPT, parse
-from learnetcd.util.shell.syntax import Command, IncompleteInputError, Part, Script, Statement, Word
+from learnetcd.util.shell.parser import AS_TEXT, PASTED_PROMPT, parse
+from learnetcd.util.shell.syntax import (
+    Command,
+    IncompleteInputError,
+    Part,
+    Script,
+    Statement,
+    UnsupportedError,
+    Word,
+)
 
 PROMPT = re.compile(rf"\s*\$( |$)|{PASTED_PROMPT}")
 
 
-def only_full_edition(feature: str) -> UserError:
-    """The error for something that this prompt lacks."""
-    return UserError(f"Only the full edition, which * opens, has {feature}.")
+def not_at_this_prompt(feature: str) -> UserError:
+    """The error for something that only the full edition's prompt has."""
+    return UserError(f"For {feature}, use the full edition's prompt, which * opens.")
 
 
 class Shell:
@@ -64,6 +72,8 @@ class Shell:
                 if (more := next(self.lines, None)) is None:
                     raise UserError(f"The command is unfinished. Expected {error}.") from None
                 self.line += f"\n{more}"
+            except UnsupportedError as error:  # its advice needs the full edition's prompt
+                raise UnsupportedError(error.construct, AS_TEXT) from None
 
     def _run(self, command: Command) -> Iterator[pasted.Unwrapped]:
         assigned = {name: self._text(value) for name, value in command.assignments}
@@ -96,7 +106,7 @@ class Shell:
         if part.kind == "text":
             return part.text
         if part.kind != "variable":
-            raise only_full_edition("`$(...)`")
+            raise not_at_this_prompt("`$(...)`")
         if part.text in self.variables:
             return self.variables[part.text]
         self.unset.append(f"${{{part.text}}}")
@@ -117,5 +127,5 @@ def _simple_commands(statement: Statement) -> Iterator[Command]:
         }
         for feature, is_used in features.items():
             if is_used:
-                raise only_full_edition(feature)
+                raise not_at_this_prompt(feature)
         yield command

@@ -27,6 +27,7 @@ from learnetcd.util.shell.syntax import (
     UnsupportedError,
     Word,
     literal,
+    unescape,
 )
 
 WORD_END = r"(?=[\s;&|()<>]|$)"
@@ -79,7 +80,7 @@ UNSUPPORTED_SUBSTITUTIONS = {
     r"\$[-@*#$]": ("this special parameter", AS_TEXT),
     r"\$\[": ("this form of arithmetic", "Use `$((...))`."),
 }
-UNSUPPORTED_QUOTES = {r"\$['\"]": ("dollar quotes", "Use `\"$(printf 'a\\tb')\"`.")}
+UNSUPPORTED_QUOTES = {r'\$"': ("dollar quotes", "Leave out the $.")}
 
 
 def parse(text: str) -> Script:
@@ -330,6 +331,9 @@ class _Parser(_Scanner):
                 parts.append(Part("text", match[0], is_quoted=False))
             elif quoted := self.consume(r"'([^']*)'"):
                 parts.append(_quoted(quoted[1]))
+            elif quoted := self.consume(r"\$'((?:[^'\\]|\\.)*)'"):
+                text = re.sub(r"(?s)\\.", lambda escape: unescape("$'...'", escape[0]), quoted[1])
+                parts.append(_quoted(text))
             elif escaped := self.consume(r"\\([^\n])"):
                 parts.append(_quoted(escaped[1]))
             elif self.consume('"'):

@@ -29,6 +29,7 @@ class UnsupportedError(ShellError):
     def __init__(self, construct: str, advice: str = "") -> None:
         """Name the construct, and say what to type instead."""
         super().__init__(f"the prompt does not support {construct}. {advice}".strip())
+        self.construct = construct
 
 
 class Part(NamedTuple):
@@ -91,6 +92,14 @@ class Statement(NamedTuple):
 Script: TypeAlias = tuple[Statement, ...]
 
 NAME = r"[A-Za-z_][A-Za-z0-9_]*"
+ESCAPES = {"\\n": "\n", "\\t": "\t", "\\r": "\r", "\\\\": "\\"}
+
+
+def unescape(name: str, escape: str) -> str:
+    r"""The character for an escape such as `\n`. `name` is the command or the quotes around it."""
+    if escape not in ESCAPES:
+        raise UnsupportedError(f"the escape {escape} in `{name}`", r"It has \n, \t, \r and \\.")
+    return ESCAPES[escape]
 
 
 def literal(word: Word) -> str:

@@ -16,10 +16,9 @@ from learnetcd.stepping.prompt.shell.context import Builtin, Context
 from learnetcd.stepping.prompt.shell.file_system import Inode
 from learnetcd.stepping.prompt.shell.scheduler import Steps
 from learnetcd.stepping.prompt.shell.streams import Pipe, last_lines
-from learnetcd.util.shell.syntax import NAME, UnsupportedError
+from learnetcd.util.shell.syntax import NAME, UnsupportedError, unescape
 from learnetcd.util.text import bytes_to_text, text_to_bytes
 
-ESCAPES = {"\\n": "\n", "\\t": "\t", "\\r": "\r", "\\\\": "\\"}
 COMPARISONS = {
     "-eq": operator.eq,
     "-ne": operator.ne,
@@ -36,12 +35,6 @@ WEEKDAYS = ("Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed")
 MONTHS = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
 
 
-def _unescape(name: str, escape: str) -> str:
-    if escape not in ESCAPES:
-        raise UnsupportedError(f"the escape {escape} in `{name}`", r"It has \n, \t, \r and \\.")
-    return ESCAPES[escape]
-
-
 # --- output -------------------------------------------------------------------------------------
 
 
@@ -51,7 +44,7 @@ def _echo(context: Context, arguments: list[str]) -> int:
         flags += arguments.pop(0)
     text = " ".join(arguments)
     if flags.rfind("e") > flags.rfind("E"):  # the later of -e and -E decides
-        text = re.sub(r"\\[\\abceEfnrtuUvx0]", lambda escape: _unescape("echo", escape[0]), text)
+        text = re.sub(r"\\[\\abceEfnrtuUvx0]", lambda escape: unescape("echo", escape[0]), text)
     if "n" not in flags:
         text += "\n"
     context.stdout.write(text)
@@ -71,7 +64,7 @@ def _printf(context: Context, arguments: list[str]) -> int:
         if directive[0] in ("%%", '\\"'):
             return directive[0][1]
         if directive[0].startswith("\\"):
-            return _unescape("printf", directive[0])
+            return unescape("printf", directive[0])
         value = values.pop(0) if values else ""
         return _convert(directive[0], value)
 
