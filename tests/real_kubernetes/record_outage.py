@@ -1,4 +1,4 @@
-"""Record what `learnetcd tui --scenario kubectl-outage` replays. It takes about two minutes.
+"""Record what `learnetcd tui --scenario kubectl-outage` replays. It takes about three minutes.
 
     python -m tests.real_kubernetes.record_outage [FILE]       default: the bundled recording
 
@@ -7,6 +7,7 @@ stored outputs have.
 """
 
 import os
+import re
 import shutil
 import signal
 import subprocess
@@ -30,6 +31,7 @@ from tests.support.waiting import elapsed, wait_until
 from tests.tiny_stepper.kubectl.test_outage import assert_is_whole_outage
 
 FROM_CACHE = "kubectl get --raw '/api/v1/pods?resourceVersion=0'"
+REPAIR = "--bump-revision 1000000000 --mark-compacted"
 TOLD = (
     "/registry/pods/",
     "/registry/deployments/",
@@ -44,6 +46,7 @@ class OutageScript(Script):
     def __init__(self, session):
         super().__init__(session)
         self.members = session.members
+        self.endpoint = ""
 
     @property
     def items(self):
@@ -63,13 +66,19 @@ class OutageScript(Script):
         """Run a command while the block runs."""
         self.session.tape.add(Command(line, purpose))
         position = len(self.items) - 1
-        env = os.environ | {"PATH": f"{self.folder}:{os.environ['PATH']}"}
+        path = f"{self.folder}:{os.environ['PATH']}"
         with subprocess.Popen(
-            ["sh", "-c", line], env=env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
+            ["sh", "-c", line],
+            cwd=self.folder,
+            env=os.environ | {"PATH": path, "ETCDCTL_ENDPOINTS": self.endpoint},
+            stdout=subprocess.PIPE,
+            stderr=subprocess.STDOUT,
+            text=True,
         ) as process:
             yield
             wait_until(lambda: self.follow() or process.poll() is not None)
-            self.items[position] = Command(line, purpose, process.stdout.read().rstrip())
+            output = re.sub(r'(?m)^\{"level":"info".*\n', "", process.stdout.read())
+            self.items[position] = Command(line, purpose, output.rstrip())
         self.pause(1.5)
 
     def type(self, line, purpose=""):
@@ -143,9 +152,19 @@ class OutageScript(Script):
         command = "etcdctl", f"--endpoints={url}", "snapshot", "save", self.folder / "backup"
         subprocess.run(command, check=True, capture_output=True)
 
-    def restore(self, name):
-        command = *self.members._command(name), "--restore", self.folder / "backup"
-        subprocess.run(command, check=True, capture_output=True)
+    def restore(self, *flags):
+        self.members.processes.kill(*NAMES)
+        for name in NAMES:
+            shutil.rmtree(self.folder / name)
+            command = *self.members._command(name), "--restore", self.folder / "backup", *flags
+            subprocess.run(command, check=True, capture_output=True)
+        self.members.start()
+        self.wait_for_watches()
+
+    def wait_for_pods(self, number):
+        pods = api.Range(api.Keys("/registry/pods/default/", "/registry/pods/default0"))
+        wait_until(lambda: self.follow() or self.session.tape.store.range(pods).count == number)
+        self.wait_until_quiet()
 
 
 def play(script):
@@ -164,6 +183,10 @@ def play(script):
     script.note("a second member crashes")
     members.processes.kill(script.leader())
     script.pause(3)  # until the survivor has noticed
+    (survivor,) = members.processes.running
+    script.endpoint = members.urls[survivor]
+    script.type("etcdctl get /registry/deployments/ --prefix --keys-only --consistency=s")
+    script.type("etcdctl snapshot save survivor.db")
     script.type("kubectl create configmap b")
     script.type("kubectl get pods --request-timeout=3s")
     script.type(f"{FROM_CACHE} | jq '.items | length'")
@@ -177,16 +200,17 @@ def play(script):
     script.type("kubectl get configmaps")
 
     script.note("etcd is restored from a backup, made after the first command")
-    members.processes.kill(*NAMES)
-    for name in NAMES:
-        shutil.rmtree(script.folder / name)
-        script.restore(name)
-    members.start()
-    script.wait_for_watches()
+    script.restore()
     script.type("kubectl get configmaps")
     script.type("kubectl get configmap a")
     script.type("kubectl scale deployment web --replicas=2")
     script.pause(3)
+    script.type("kubectl get pods")
+
+    script.back_up()
+    script.note(f"a new snapshot is restored, with {REPAIR}")
+    script.restore(*REPAIR.split())
+    script.wait_for_pods(2)
     script.type("kubectl get pods")
 
 

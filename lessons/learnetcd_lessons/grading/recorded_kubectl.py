@@ -30,12 +30,18 @@ INTRODUCTION = (
     "Press Next to replay a real cluster's requests, and to see the lines that they run."
 )
 WRONG = "Your store gives a wrong response, so the replay ends here:"
-OUTAGE_PARTS: dict[str, Topic] = {"leader": "wait", "quorum": "quorum lost", "restore": "restore"}
+OUTAGE_PARTS: dict[str, Topic] = {
+    "leader": "wait",
+    "quorum": "quorum lost",
+    "restore": "restore",
+    "repair": "repair",
+}
 """The topic with which each part begins."""
 KEY_TOPICS: dict[str, Topic] = {
     "leader": "late write",
     "quorum": "failure",
     "restore": "stale list",
+    "repair": "repair",
 }
 """That of the step at which each part's picture opens."""
 
@@ -81,7 +87,7 @@ def replay_outage(program: Path, part: str) -> tuple[str, CellFilm | None]:
         if own[-1].news.topic != "request":
             lines += (f"    {line}" for line in wrap(own[-1].news.reason, 90))
     opening = topics[steps].index(KEY_TOPICS[part])
-    return "\n".join(lines), film_of(run.view().title, run.beats()[steps], opening)
+    return "\n".join(lines), film_of(run.view().title, run.beats_with_commands()[steps], opening)
 
 
 def render_kubectl_page(program: Path) -> str:

@@ -35,6 +35,8 @@ STORY = [
     ("request", "scaled"),
     ("request", ""),
     ("quorum lost", ""),
+    ("survivor", "\n/registry/deployments/default/web$"),
+    ("survivor", "\nSnapshot saved"),
     ("wait", ""),
     ("failure", "request timed out"),
     ("wait", ""),
@@ -50,6 +52,10 @@ STORY = [
     ("request", "NotFound"),
     ("missed write", "scaled"),
     ("stale list", r"(\nweb-.*){3}"),
+    ("repair", "--bump-revision .* --mark-compacted"),
+    ("watch fails", ""),
+    ("request", ""),
+    ("request", r"AGE(\nweb-.*){2}$"),
 ]
 """Each step's topic, and a pattern for kubectl's output, which the story does not read."""
 

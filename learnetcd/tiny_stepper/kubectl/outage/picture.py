@@ -1,7 +1,7 @@
 """The picture of an outage: the members, what etcd and the cache hold, and what still works.
 
 member      m1        m2        m3
-etcd   [ down ]  [ down ]  [  up  ]
+etcd   ╎✕ down╎  ╎✕ down╎  (  up  )
 its data   web (3 replicas), 3 Pods
 kube-apiserver's cache   web (3 replicas), 3 Pods
 ── What works ──
@@ -9,6 +9,7 @@ writes   no: they need a quorum
 """
 
 from collections.abc import Container, Iterator, Mapping
+from dataclasses import replace
 
 from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.etcd.server.local.tiny_tap import NAMES
@@ -19,7 +20,7 @@ from learnetcd.tiny_stepper.kubectl.outage.story import Outage, Topic, is_reload
 from learnetcd.tiny_stepper.kubectl.story import fields_of, name_of
 from learnetcd.util.text import count
 from learnetcd.view_model.facts.boards import build_board
-from learnetcd.view_model.model.board import Board, BoardRow, Part, Text, Tile
+from learnetcd.view_model.model.board import MAX_NOTES, Board, BoardRow, Part, Text, Tile
 
 KINDS = ("Deployment", "Pod", "ConfigMap")
 """What the picture lists, from the namespace `default`."""
@@ -63,27 +64,36 @@ def draw_outage(outage: Outage, snapshot: str, cache: Objects, told: Container[T
         BoardRow("data", "etcd's data", notes=tuple(stored)),
         BoardRow("cache", "kube-apiserver's cache", notes=tuple(cached)),
     ]
-    labels = "writes", "reads", "lists from the cache"
+    labels = "writes", "kubectl get", "lists from the cache"
     for label, verdict in zip(labels, _verdicts(outage, is_wrong, told), strict=True):
         parts.append(BoardRow(label, label, group=WORKS, notes=(verdict,)))
     return build_board("member", NAMES, parts)
 
 
+def with_terminal(board: Board, transcript: str) -> Board:
+    """Add the command and its output, for a player that has no other place for them."""
+    command, *output = transcript.splitlines() or [""]
+    if len(output) >= MAX_NOTES:
+        output[MAX_NOTES - 2 :] = [f"and {count(len(output) - MAX_NOTES + 2, 'more line')}"]
+    notes = tuple(Text(line, style="code") for line in (command, *output))
+    return replace(board, rows=(BoardRow("terminal", "terminal", notes=notes), *board.rows))
+
+
 def _members(outage: Outage) -> Iterator[Tile]:
     for column, name in enumerate(NAMES):
         if name == outage.members.leader:
-            yield Tile(name, "etcd", column, column, "★ leader")
+            yield Tile(name, "etcd", column, column, "★ leader", style="filled")
         elif name in outage.members.up:
             yield Tile(name, "etcd", column, column, "up")
         else:
-            yield Tile(name, "etcd", column, column, "down", "bad")
+            yield Tile(name, "etcd", column, column, "✕ down", "bad", "dashed")
 
 
 def _verdicts(
     outage: Outage, is_cache_wrong: bool, told: Container[Topic]
 ) -> tuple[Text, Text, Text]:
     writes = Text("yes: kubectl create, scale, delete", "good")
-    reads = Text("yes: kubectl get", "good")
+    reads = Text("yes", "good")
     lists = Text("yes: what controllers see", "good")
     if is_cache_wrong:
         lists = Text("wrong: they show what is gone", "bad")
@@ -93,10 +103,11 @@ def _verdicts(
     if is_cache_wrong and "missed write" in told:
         writes = Text("yes, but controllers miss them", "bad")
     if len(outage.members.up) < QUORUM:
-        writes = reads = Text("no: they need a quorum", "bad")
-        lists = Text("yes, at first: they do not ask etcd", "good")
+        writes = Text("no: they need a quorum", "bad")
+        reads = Text("no: it needs a quorum too", "bad")
+        lists = Text("yes, at first: with resourceVersion=0", "good")
     elif not outage.members.leader:
-        writes = reads = Text("they wait for a new leader", "active")
+        writes = reads = Text("only after a new leader is chosen", "active")
     if outage.reloading:
         lists = Text("no: the cache must be filled again", "bad")
     return writes, reads, lists

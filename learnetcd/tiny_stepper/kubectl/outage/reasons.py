@@ -22,10 +22,25 @@ FROM_CACHE = News(
     "This list works, because no request reaches etcd.",
     "With resourceVersion=0, a list takes whatever the cache has, however old.",
 )
-WITHOUT_CACHE = News("cache list", "Now this list fails too, and nothing can be read at all.")
+WITHOUT_CACHE = News("cache list", "Now this list fails too, so kubectl can read nothing.")
+AT_SURVIVOR = {
+    "--consistency=s": News(
+        "survivor",
+        "The survivor still serves a read that does not have to be up to date.",
+        "With this flag, a member responds from its own copy, which may lack the latest writes.",
+    ),
+    "snapshot save": News(
+        "survivor",
+        "A snapshot of the survivor's copy needs no quorum either.",
+        "Save one before you try any repair. If the other disks are lost, it may be the only copy "
+        "of the writes since the last backup.",
+    ),
+}
+"""By a part of the etcdctl command."""
 TAKES_EFFECT = "This one will."
 TAKES_NO_EFFECT = "In this recording, it does not."
-REPAIR = "The end. After a restore, restart kube-apiserver to renew its cache."
+REPAIR = "The end. Always restore with --bump-revision and --mark-compacted."
+REPAIRED = "The controllers now act on the write that they had missed. Nothing was restarted."
 LABELS: dict[Topic, str] = {"down": "1 down", "quorum lost": "2 down", "quorum back": "recovery"}
 """The timeline shows these before any term is explained."""
 
@@ -41,9 +56,11 @@ DETAILS: dict[Topic, str] = {
     "quorum lost": "A lone member cannot tell a crash from a broken network. The other two might "
     "have elected a leader, and be accepting writes.",
     "missed write": "The watch resumes once etcd has caught up with the cache, but the skipped "
-    "changes never arrive. To prevent this, run `etcdutl snapshot restore` with --bump-revision, "
-    "which jumps past the cache's revision, and --mark-compacted, which makes kube-apiserver fill "
-    "it again.",
+    "changes never arrive. Restarting only kube-apiserver does not repair this, because each "
+    "controller has a cache of its own.",
+    "repair": "These are flags of `etcdutl snapshot restore`, since etcd 3.4.27 and 3.5.10. "
+    "Without them, restart kube-apiserver, and then every program that watches it: the controller "
+    "manager, the scheduler, the kubelets and any operators.",
     "stale list": "etcd before 3.4.31 or 3.5.13 serves these lists itself, so kubectl shows the "
     "restored objects. The controllers still miss the writes.",
 }

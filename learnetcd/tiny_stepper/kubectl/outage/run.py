@@ -16,9 +16,15 @@ from learnetcd.tiny_judge.replay import Outcome, Replay, Step
 from learnetcd.tiny_stepper.kubectl.comparison import find_difference
 from learnetcd.tiny_stepper.kubectl.incidents import QUORUM, Members, Stall, members_after
 from learnetcd.tiny_stepper.kubectl.outage import reasons
-from learnetcd.tiny_stepper.kubectl.outage.picture import draw_outage, objects_in, update_cache
+from learnetcd.tiny_stepper.kubectl.outage.picture import (
+    draw_outage,
+    objects_in,
+    update_cache,
+    with_terminal,
+)
 from learnetcd.tiny_stepper.kubectl.outage.story import (
     OF_MEMBERS,
+    RESTORES,
     UNKNOWN_EFFECT,
     News,
     Outage,
@@ -89,6 +95,11 @@ class OutageRun(KubectlRun):
             beats.append(with_boards(beat, previous.board, scene.board))
         return beats
 
+    def beats_with_commands(self) -> list[Beat]:
+        """The beats for a player, which has no `subtitle`."""
+        boards = [with_terminal(scene.board, transcript(scene)) for scene in self.scenes]
+        return list(map(with_boards, self.beats(), [*boards[:1], *boards], boards))
+
     def view(self) -> StageView:
         """The command is in `subtitle`, above its output."""
         return replace(super().view(), title=TITLE)
@@ -156,11 +167,10 @@ def _find_scenes(recording: Recording, steps: list[Step]) -> Iterator[OutageScen
         news = outage.take(step or item)
         if step:
             update_cache(cache, step)
-            news = news or _tell_request(step, outage.members)
+            news = news or _tell_request(step, outage.members, told)
         if isinstance(item, Command):
-            has_output = "resourceVersion=0" in item.line
-            if has_output:  # such a list has no request to etcd that could tell of it
-                news = reasons.WITHOUT_CACHE if outage.reloading else reasons.FROM_CACHE
+            news = _tell_command(item, outage)
+            has_output = news is not None
         if not (news and replay.command):
             continue
         if isinstance(item, Stall) and news.reason == UNKNOWN_EFFECT:  # a replay can look ahead
@@ -176,7 +186,15 @@ def _find_scenes(recording: Recording, steps: list[Step]) -> Iterator[OutageScen
         yield OutageScene(step, news, draw_outage(outage, snapshot, cache, told), has_output, why)
 
 
-def _tell_request(step: Step, members: Members) -> News | None:
+def _tell_command(command: Command, outage: Outage) -> News | None:
+    """These commands cause no request of kube-apiserver's that could tell of them."""
+    if "resourceVersion=0" in command.line:
+        return reasons.WITHOUT_CACHE if outage.reloading else reasons.FROM_CACHE
+    found = (news for part, news in reasons.AT_SURVIVOR.items() if part in command.line)
+    return next(found, None) if command.line.startswith("etcdctl") else None
+
+
+def _tell_request(step: Step, members: Members, told: set[Topic]) -> News | None:
     """A request that nothing has disturbed."""
     line, actor = describe(step), step.record.actor
     if line.fold or actor == APISERVER:
@@ -186,7 +204,8 @@ def _tell_request(step: Step, members: Members) -> News | None:
         text = f"{printable(actor) or 'a client'} lists {resource_of(key_of(step.record))}"
     reason = reasons.REQUESTS.get(line.kind, "")
     if actor != KUBECTL:
-        reason = reasons.CONTROLLERS
+        is_repaired = told >= {"missed write", "watch fails"}
+        reason = reasons.REPAIRED if is_repaired else reasons.CONTROLLERS
     elif line.kind == "update" and len(members.up) < len(NAMES):
         reason = reasons.DEGRADED
     return News("request", f"{text}.", reason)
@@ -196,14 +215,14 @@ def _merge(scenes: Iterator[OutageScene]) -> list[OutageScene]:
     """Let a scene replace those before it that only lead up to it."""
     kept: list[OutageScene] = []
     for scene in scenes:
-        news = scene.news
+        news, why = scene.news, scene.why
         if kept and _leads_up_to(kept[-1], scene) and describe(kept[-1].step).kind == "exists":
             continue  # kube-apiserver only confirms it
         while kept and _leads_up_to(kept[-1], scene):
-            if kept[-1].news.topic == "restore":
-                news = kept[-1].news
+            if kept[-1].news.topic in RESTORES:
+                news, why = kept[-1].news, kept[-1].why
             kept.pop()
-        kept.append(replace(scene, news=news))
+        kept.append(replace(scene, news=news, why=why))
     return kept
 
 
@@ -213,6 +232,6 @@ def _leads_up_to(earlier: OutageScene, later: OutageScene) -> bool:
         return False
     if earlier.news.topic == "request" and later.step.record is not NO_REQUEST:
         return (earlier.step.record.actor == KUBECTL) == (later.step.record.actor == KUBECTL)
-    if later.news.topic == "restore":
+    if later.news.topic in RESTORES:
         return earlier.news.topic in OF_MEMBERS
-    return (earlier.news.topic, later.news.topic) == ("restore", "quorum back")
+    return earlier.news.topic in RESTORES and later.news.topic == "quorum back"

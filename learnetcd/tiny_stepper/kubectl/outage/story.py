@@ -40,9 +40,10 @@ UNKNOWN_EFFECT = "It has had no effect yet. But a member may have stored it, so 
 Topic = Literal[
     "down", "up", "leader", "quorum lost", "quorum back", "wait", "failure", "late write",
     "cache dropped", "restore", "cache ahead", "stale list", "missed write", "request",
-    "cache list",
+    "cache list", "survivor", "repair", "watch fails",
 ]  # fmt: skip
-OF_MEMBERS = "down", "up", "leader", "quorum lost", "quorum back", "cache dropped", "restore"
+RESTORES = "restore", "repair"
+OF_MEMBERS = "down", "up", "leader", "quorum lost", "quorum back", "cache dropped", *RESTORES
 """The topics that no kubectl command has caused."""
 
 
@@ -66,6 +67,8 @@ class Outage:
         self.ahead: dict[str, int] = {}
         """The resources whose cache has survived a restore, each with the revision that it has."""
         self._backup_revision: int | None = None
+        self._highest_revision = 0
+        self._awaits_failed_watch = False
         self._relisted: set[str] = set()
         self._has_quorum = True
         self._applied: deque[tuple[int, bool]] = deque(maxlen=MAX_TICKETS)
@@ -92,6 +95,8 @@ class Outage:
                 return self._tell_restore(event)
             case Step():
                 self._applied.append((event.record.ticket, has_effect(event)))
+                if response := event.outcome.response:
+                    self._highest_revision = max(self._highest_revision, response.revision)
                 return self._tell_late_write(event) or self._tell_cache(event)
         return None
 
@@ -104,8 +109,8 @@ class Outage:
             return News(
                 "quorum lost",
                 f"The quorum is lost: {down} are down.",
-                "Nothing can be written to etcd, or read from it. Running Pods may go on running, "
-                "but no new Pod can be scheduled.",
+                "Writes fail, and so do reads that must be up to date. Running Pods may go on "
+                "running, but no new Pod can be scheduled.",
             )
         if not self._has_quorum:
             self._has_quorum = now.can_commit
@@ -180,11 +185,23 @@ class Outage:
         )
 
     def _tell_restore(self, restore: Restore) -> News:
-        self._backup_revision = api.decode(restore.snapshot)[0]
+        revision, compacted, *_ = api.decode(restore.snapshot)
+        self._backup_revision = revision
         self._relisted.clear()
+        self._awaits_failed_watch = compacted > self._highest_revision
+        if self._awaits_failed_watch:
+            self.ahead.clear()
+            return News(
+                "repair",
+                f"etcd is restored, and jumps to revision {revision}.",
+                "That is beyond any revision that a cache has. All earlier ones are marked as "
+                "compacted, which means that etcd no longer has their changes.",
+            )
+        if revision >= self._highest_revision:
+            return News("restore", "etcd is restored from a backup that has every write.")
         return News(
             "restore",
-            f"etcd is restored from a backup, and is back at revision {self._backup_revision}.",
+            f"etcd is restored from a backup, and is back at revision {revision}.",
             "A revision is the number of a write. The later writes are gone, and new ones will "
             "get their numbers. Nothing tells kube-apiserver.",
         )
@@ -196,6 +213,14 @@ class Outage:
             self.reloading.discard(resource)
             self.ahead.pop(resource, None)
             self._relisted.add(resource)
+        is_refused = isinstance(message, api.Watch) and step.outcome.error == api.COMPACTED
+        if is_refused and self._awaits_failed_watch:
+            self._awaits_failed_watch = False
+            return News(
+                "watch fails",
+                "kube-apiserver's watch fails, because its revision is compacted.",
+                "So it fills its cache again, and makes each controller do the same with its own.",
+            )
         if self._backup_revision is None or resource in self._relisted:
             return None
         if isinstance(message, api.Watch) and message.start_revision > self._backup_revision + 1:
