@@ -71,6 +71,7 @@ def assert_is_whole_outage(recording):
     first, second, _ = (scene.news for scene in run.scenes if scene.news.topic == "failure")
     assert first.reason.endswith(TAKES_EFFECT)
     assert second.reason == NO_EFFECT
+    assert "creates Pod" in run.scenes[-2].news.text, "it has created one too many: record again"
 
 
 def told(*items):

@@ -61,6 +61,8 @@ DETAILS: dict[Topic, str] = {
     "repair": "These are flags of `etcdutl snapshot restore`, since etcd 3.4.27 and 3.5.10. "
     "Without them, restart kube-apiserver, and then every program that watches it: the controller "
     "manager, the scheduler, the kubelets and any operators.",
+    "watch fails": "Each kind of object has its own watch. Until all have failed, a controller "
+    "sees both old and new objects, so it may create a Pod too many, which it then deletes.",
     "stale list": "etcd before 3.4.31 or 3.5.13 serves these lists itself, so kubectl shows the "
     "restored objects. The controllers still miss the writes.",
 }
