@@ -195,6 +195,8 @@ def play(script):
     script.type(f"{FROM_CACHE} --request-timeout=15s")
 
     script.note("both members are restarted")
+    members.start(next(name for name in NAMES if name != survivor))
+    script.leader()
     members.start()
     script.wait_for_watches()
     script.type("kubectl get configmaps")

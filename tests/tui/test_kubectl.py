@@ -147,7 +147,7 @@ def test_each_step_of_the_outage_fits_a_small_screen_with_its_output():
 
 def test_the_outage_offers_no_key_that_has_nothing_to_show():
     run = open_story(read_recording(OUTAGE), load(FOLDER))
-    run.seek(20)
+    run.seek(23)
 
     async def scenario(user):
         assert "e code" not in user.screen
@@ -163,7 +163,7 @@ def test_the_outage_offers_no_key_that_has_nothing_to_show():
 
 
 @pytest.mark.parametrize(
-    ("number", "fate"), [(2, "Yet its write"), (6, "Yet its write"), (12, NO_EFFECT)]
+    ("number", "fate"), [(2, "Yet its write"), (6, "Yet its write"), (14, NO_EFFECT)]
 )
 def test_a_failed_write_has_the_same_fate_on_simulated_members(number, fate):
     scene = open_story(read_recording(OUTAGE), load(FOLDER)).scenes[number]
@@ -175,7 +175,7 @@ def test_a_failed_write_has_the_same_fate_on_simulated_members(number, fate):
 
 
 def test_a_later_leader_does_not_revive_a_write_that_reached_none():
-    scene = open_story(read_recording(OUTAGE), load(FOLDER)).scenes[12]
+    scene = open_story(read_recording(OUTAGE), load(FOLDER)).scenes[14]
     run, build = open_request(str(FOLDER), str(OUTAGE), scene.step.number)
     for _ in range(16):
         run.next()

@@ -11,10 +11,10 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import load, released
-from learnetcd.tiny_judge.recording import Command, Record, Recording
+from learnetcd.tiny_judge.recording import Command, Record, Recording, Restore
 from learnetcd.tiny_judge.replay import Replay
 from learnetcd.tiny_stepper.kubectl.incidents import Members, Stall
-from learnetcd.tiny_stepper.kubectl.outage.reasons import TAKES_EFFECT, TAKES_NO_EFFECT
+from learnetcd.tiny_stepper.kubectl.outage.reasons import REPAIRED, TAKES_EFFECT, TAKES_NO_EFFECT
 from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story
 from learnetcd.tiny_stepper.kubectl.outage.story import HAS_EFFECT, NO_EFFECT, RELOAD_LIMIT, Outage
 from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording, write_recording
@@ -45,6 +45,7 @@ STORY = [
     ("cache dropped", ""),
     ("cache list", "rror|Unable to connect"),
     ("quorum back", ""),
+    ("up", ""),
     ("request", r"AGE\na .*s$"),
     ("restore", ""),
     ("cache ahead", ""),
@@ -152,14 +153,41 @@ def test_a_step_offers_only_what_agrees_with_it():
         assert ("real etcd fails a write" in beat.why) == (scene.news.reason == NO_EFFECT)
         for offer in run.offers & offered.keys():
             offered[offer].append(number + 1)
-    assert offered["raft"] == [1, 2, 3, 5, 7, 8, 9, 10, 12, 13, 14, 15, 17, 24]
-    assert offered["why"] == [7, 11, 13, 23, 25, 26]
+    assert offered["raft"] == [1, 2, 3, 5, 7, 8, 9, 10, 14, 15, 16, 17, 19, 27, 32]
+    assert offered["why"] == [7, 11, 15, 26, 28, 29, 30, 31]
 
 
 def test_the_board_blames_the_cache_only_for_what_a_step_has_shown():
     scenes = OutageRun(read_recording(OUTAGE), released()).scenes
     for text, topic in ("Lists: wrong", "stale list"), ("controllers miss", "missed write"):
         assert next(one for one in scenes if text in repr(one.board)).news.topic == topic
+
+
+def test_a_player_has_each_whole_command_and_tells_members_apart_without_color():
+    run = OutageRun(read_recording(OUTAGE), released())
+    for scene, beat in zip(run.scenes, run.beats_with_commands(), strict=True):
+        shown = " ".join(note.text.strip() for note in beat.board.rows[-1].notes)
+        assert scene.step.command.line in shown
+        assert scene.step.command.purpose in shown
+        assert all((tile.style == "dashed") == ("down" in tile.text) for tile in beat.board.tiles)
+
+
+def test_the_repair_leaves_nothing_wrong_and_the_cache_as_etcd_is():
+    scenes = OutageRun(read_recording(OUTAGE), released()).scenes
+    assert scenes[-2].news.reason == REPAIRED
+    data, cache = (row.notes[0] for row in scenes[-1].board.rows[1:3])
+    assert data == cache
+    assert data.text == "web (2 replicas), 2 Pods"
+    assert "'bad'" not in repr(scenes[-1].board)
+
+
+@pytest.mark.parametrize(
+    ("revision", "compacted", "words"),
+    [(1, 0, "back at revision 1"), (1, 1, "back at"), (2, 0, "every write"), (9, 9, "jumps to")],
+)
+def test_a_restore_is_told_by_what_it_does_to_the_revision(revision, compacted, words):
+    news = told(Record(CREATE), Restore(api.encode([revision, compacted, [], []])))
+    assert words in news[-1].text
 
 
 @pytest.mark.parametrize("line", ["await self.wait_for_leader()", "await self.queue.send(line)"])

@@ -10,6 +10,7 @@ writes   no: they need a quorum
 
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import replace
+from textwrap import TextWrapper
 
 from learnetcd.etcd.kubernetes.keys import parse_key
 from learnetcd.etcd.server.local.tiny_tap import NAMES
@@ -25,6 +26,7 @@ from learnetcd.view_model.model.board import MAX_NOTES, Board, BoardRow, Part, T
 KINDS = ("Deployment", "Pod", "ConfigMap")
 """What the picture lists, from the namespace `default`."""
 WORKS = "What works"
+TERMINAL_WIDTH = 56
 
 type Objects = dict[str, api.KeyValue]
 
@@ -72,11 +74,13 @@ def draw_outage(outage: Outage, snapshot: str, cache: Objects, told: Container[T
 
 def with_terminal(board: Board, transcript: str) -> Board:
     """Add the command and its output, for a player that has no other place for them."""
-    command, *output = transcript.splitlines() or [""]
-    if len(output) >= MAX_NOTES:
-        output[MAX_NOTES - 2 :] = [f"and {count(len(output) - MAX_NOTES + 2, 'more line')}"]
-    notes = tuple(Text(line, style="code") for line in (command, *output))
-    return replace(board, rows=(BoardRow("terminal", "terminal", notes=notes), *board.rows))
+    wrapper = TextWrapper(TERMINAL_WIDTH, subsequent_indent="  ", break_on_hyphens=False)
+    lines = [part for line in transcript.splitlines() for part in wrapper.wrap(line)]
+    notes = [Text(line, style="code") for line in lines]
+    if len(notes) > MAX_NOTES:
+        kept = notes[: MAX_NOTES - 1]
+        notes = [*kept, Text(count(len(notes) - len(kept), "more line"), "muted")]
+    return replace(board, rows=(*board.rows, BoardRow("terminal", "terminal", notes=tuple(notes))))
 
 
 def _members(outage: Outage) -> Iterator[Tile]:
@@ -98,9 +102,10 @@ def _verdicts(
     if is_cache_wrong:
         lists = Text("wrong: they show what is gone", "bad")
         writes = reads = Text("not tried since the restore", "muted")
-    if is_cache_wrong and "stale list" in told:
+    misses_writes = is_cache_wrong and "repair" not in told
+    if misses_writes and "stale list" in told:
         reads = Text("one object: yes. Lists: wrong", "bad")
-    if is_cache_wrong and "missed write" in told:
+    if misses_writes and "missed write" in told:
         writes = Text("yes, but controllers miss them", "bad")
     if len(outage.members.up) < QUORUM:
         writes = Text("no: they need a quorum", "bad")
