@@ -98,7 +98,9 @@ class OutageRun(KubectlRun):
     def beats_with_commands(self) -> list[Beat]:
         """The beats for a player, which has no `subtitle`."""
         boards = [with_terminal(scene.board, transcript(scene)) for scene in self.scenes]
-        return list(map(with_boards, self.beats(), [*boards[:1], *boards], boards))
+        return list(
+            map(with_boards, self.beats(), [*boards[:1], *boards[:-1]], boards, strict=True)
+        )
 
     def view(self) -> StageView:
         """The command is in `subtitle`, above its output."""
