@@ -14,6 +14,7 @@ from learnetcd.tiny_judge.comparison import Difference, play
 from learnetcd.tiny_judge.contents import Contents, find_origin, step_pairs
 from learnetcd.tiny_judge.recording import Message, operations
 from learnetcd.tiny_judge.replay import Outcome, Step
+from learnetcd.tiny_judge.short_runs import ALL, DELETE_A, PUT_A, PUT_A_AGAIN
 from learnetcd.tiny_judge.symptoms import first_wrong_watcher, show
 from learnetcd.tiny_judge.symptoms import version_name as at
 from learnetcd.tiny_judge.wording import describe
@@ -58,6 +59,10 @@ class _Case:
     def passes(self, steps: Sequence[Message]) -> bool:
         """Whether the copy is right in another run. A recording of Kubernetes is not varied."""
         return not self.difference.recording.snapshot and not play(self.difference.code, steps)
+
+    def reports(self, *writes: Message, since: int) -> bool:
+        """Whether the copy's watcher is right about these writes to a new store."""
+        return not play(self.difference.code, [*writes, api.Watch(ALL, since)])
 
 
 def find_reason(difference: Difference) -> Reason | None:
@@ -124,10 +129,14 @@ def _explain_operations(case: _Case) -> tuple[str, str]:
     expected, actual = case.expected.response, case.actual.response
     if case.expected.error == api.LEASE_NOT_FOUND:
         cause = "Here a put names a lease that does not exist."
-        if not case.actual.error:
-            return "txn", f"{cause} An operation's `RequestError` must reach the client."
+        if case.actual.error != case.expected.error:
+            return "txn", f"{cause} An operation's `RequestError` must reach the client unchanged."
         if case.ours != case.theirs:
             return "txn", f"{cause} After an error, undo this transaction's changes, and only them."
+    if expected and not expected.succeeded and case.actual.error:
+        unconditional = api.Txn(success=case.request.failure)
+        if case.passes([*case.earlier, unconditional]):
+            return "txn", "A false condition is not an error: the transaction performs `failure`."
     if not expected or not actual:
         return "", ""
     if text := _explain_txn(case, expected, actual):
@@ -221,11 +230,16 @@ def _explain_read(
     for extra in _without(theirs, ours):
         if text := _explain_extra_key(read, extra, case.before.history):
             return text
-    if missing := _without(ours, theirs):
+    missing, surplus = _without(ours, theirs), _without(theirs, ours)
+    is_cut_wrongly = missing and case.passes([*case.earlier, replace(read, limit=LARGE_LIMIT)])
+    if read.limit and (is_cut_wrongly or (surplus and expected.count > read.limit)):
+        return (
+            f"A limit of {read.limit} keeps only the first {read.limit} of the keys, by name. "
+            "Apply it last, to the sorted keys that exist."
+        )
+    if missing:
         return _explain_missing_key(case, read, missing[0])
-    if 0 < read.limit < len(theirs):
-        return f"A limit of {read.limit} keeps only the first {read.limit} of the keys, by name."
-    if _without(theirs, ours):
+    if surplus:
         return ""
     if len(ours) != len(theirs):
         return "A read returns each key once."
@@ -328,17 +342,25 @@ def _explain_poll(case: _Case) -> str:
         )
     if extra:
         return f"The client needs only the changes from revision {needed} on, not {at(extra[0])}."
-    if missing and not any(kv.version for kv in missing):
-        return f"Yours omits {at(missing[-1])}. A delete is an event too."
     if missing:
-        bound = ", including that revision" if missing[0].mod_revision == needed else ""
-        return (
-            f"A watcher receives every change to its keys from revision {needed} on{bound}. "
-            f"Yours omits {at(missing[0])}."
-        )
+        return _explain_omission(case, missing[0], needed)
     if _changes(ours) != _changes(theirs):
         return "A watcher receives each change once, in the order of the history."
     return ""
+
+
+def _explain_omission(case: _Case, kv: KeyValue, needed: int) -> str:
+    rule = f"A watcher receives every change to its keys from revision {needed} on"
+    omission = f"Yours omits {at(kv)}."
+    reports_puts = case.reports(PUT_A, PUT_A_AGAIN, since=2)
+    if not kv.version and reports_puts and not case.reports(PUT_A, DELETE_A, since=2):
+        return f"{omission} A delete is an event too."
+    if kv.mod_revision == needed and not case.reports(PUT_A, since=2):
+        return f"{rule}, including that revision. {omission}"
+    uncompacted = [step for step in case.difference.messages if not isinstance(step, api.Compact)]
+    if case.before.compact_revision and case.passes(uncompacted):
+        return f"{rule}. {omission} It is right without the compaction, which shortens `history`."
+    return f"{rule}. {omission}"
 
 
 # --- compactions and leases -----------------------------------------------------------------------
@@ -384,9 +406,10 @@ def _explain_compaction(case: _Case) -> str:
 
 
 def _explain_revocation(case: _Case) -> str:
-    if case.expected.error or case.actual.error:
-        is_accepted = not case.actual.error
-        return "Revoking a lease that does not exist is an error." if is_accepted else ""
+    if case.expected.error and case.expected.error != case.actual.error:
+        return "Revoking a lease that does not exist is an error: LEASE_NOT_FOUND."
+    if case.actual.error:
+        return ""
     ours, theirs = case.made(case.ours), case.made(case.theirs)
     if ours and case.theirs == case.before:
         return "A revocation ends the lease, and deletes its keys. Yours changes nothing."

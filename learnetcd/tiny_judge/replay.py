@@ -157,7 +157,7 @@ class Replay:
             response = self.store.apply(self.code.api.decode(record.request))
             outcome = Outcome(_convert_response(response))
         except self.code.api.RequestError as error:
-            outcome = Outcome(error=str(error))
+            outcome = Outcome(error=str(error) or "RequestError without a message")
         if self.store.revision == before:
             return outcome
         return self._poll(outcome, [name for name in self.streams if name != SLOW_WATCHER])

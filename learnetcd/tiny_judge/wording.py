@@ -40,7 +40,7 @@ def describe_outcome(message: Message, outcome: Outcome) -> str:
     """Write a response, even one that has too few results for its request, or too many."""
     response = outcome.response
     if outcome.crash or outcome.error:
-        return outcome.crash or outcome.error
+        return outcome.crash or f"error: {outcome.error}"
     if outcome.history is not None:
         return describe([version_name(kv) for kv in outcome.history])
     if message == POLL or isinstance(message, api.Watch):

@@ -16,7 +16,7 @@ from learnetcd.tiny_judge.comparison import Difference
 from learnetcd.tiny_judge.contents import Contents, StepPair, find_origin, step_pairs
 from learnetcd.tiny_judge.recording import POLL, SLOW_WATCHER
 from learnetcd.tiny_judge.replay import Replay, Step
-from learnetcd.tiny_judge.symptoms import version_name
+from learnetcd.tiny_judge.symptoms import symptom_of, version_name
 from learnetcd.tiny_judge.wording import describe, describe_both, describe_outcome
 from learnetcd.tiny_stepper.frames.drawing import Animation
 from learnetcd.tiny_stepper.frames.v3_board import draw_store
@@ -27,6 +27,7 @@ from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.model.board import Board
+from learnetcd_lessons.grading.methods.store_marks import versions_in, with_marks, with_summary
 
 TITLE = "Your store differs from etcd's"
 DETAILS = re.compile(r" \(created \d+, version \d+\)")
@@ -57,6 +58,9 @@ def film(
     add("The store is empty, at revision 1.", yours.draw(), NOT_CALLED)
     pairs = list(step_pairs(difference))
     mistake = _first_mistake(pairs)
+    outcomes = difference.expected.outcome, difference.found.outcome
+    symptom = symptom_of(*outcomes)
+    expected, found = map(versions_in, outcomes)
     replay = Replay("", difference.code)
     for pair in pairs:
         with record(difference.code.texts, only=is_shown) as calls:
@@ -66,8 +70,16 @@ def film(
         yours.take(pair.found, pair.theirs)
         etcds.take(pair.expected, pair.ours)
         caption = _last_caption(difference) if pair is pairs[-1] else _caption(pair, mistake)
-        add(caption, yours.draw(), code, MISTAKE if pair is mistake else "")
-    add("For comparison, this is etcd's store after the same steps.", etcds.draw(), NOT_CALLED)
+        board = yours.draw()
+        if pair is pairs[-1]:
+            board = with_summary(with_marks(board, found, expected, "bad"), symptom.found, "bad")
+        elif pair is mistake and pair.theirs:
+            board = with_marks(board, pair.theirs.history, pair.ours.history, "bad")
+        add(caption, board, code, MISTAKE if pair is mistake else "")
+    board = with_summary(
+        with_marks(etcds.draw(), expected, found, "good"), symptom.expected, "good"
+    )
+    add("For comparison, this is etcd's store after the same steps.", board, NOT_CALLED)
     return beats
 
 
