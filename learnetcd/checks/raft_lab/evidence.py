@@ -333,6 +333,9 @@ def _check_append(moment: Moment, request: Sent) -> Findings:
     if must_store and missing:
         text = f"has the previous entry, but does not store {describe(missing[0])}"
         yield Finding(moment, text, rules.APPEND_NEW)
+    if must_store and any(reply.is_rejection for reply in moment.replies):
+        text = f"rejects a request, although its log matches up to index {request.previous_index}"
+        yield Finding(moment, text, rules.ACCEPT)
 
 
 def _check_previous_entry(moment: Moment, request: Sent) -> Findings:

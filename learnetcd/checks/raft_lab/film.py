@@ -233,21 +233,13 @@ class Camera:
         if moment := cause.moment:
             text = f"{moment.name} {text}."
             place = "on the healthy network"
-            if number := self._shot_during_faults(moment):
-                place = f"in step {number}"
-                shot = self.shots[number]
-                self.shots[number] = replace(shot, label=MISTAKE, why=f"{text} {shot.why}")
+            for number, shot in enumerate(self.shots):
+                if shot.step is moment.step:
+                    self.shots[number] = replace(shot, label=MISTAKE, why=f"{text} {shot.why}")
+                    if not self.failure.goal or moment.number < self.fault_moments:
+                        place = f"in step {number}"
             text = f"The first mistake happens {place}: {text}"
         return f"{text}\nReread {cause.rule}" if cause.rule else text
-
-    def _shot_during_faults(self, moment: Moment) -> int | None:
-        """Return the number of a moment's shot, if it has one before the healthy network."""
-        if self.failure.goal and moment.number >= self.fault_moments:
-            return None
-        for number, shot in enumerate(self.shots):
-            if shot.step is moment.step:
-                return number
-        return None
 
     def blame(self, suspects: Sequence[str]) -> code_view.CodeView | None:
         """Return the code of the mistake, or else of the last step, and update its shot.

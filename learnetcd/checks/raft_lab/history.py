@@ -140,6 +140,11 @@ class Sent:
         is_success = any(self.fields.get(name) is True for name in SUCCESS_FIELDS)
         return index if is_success and type(index) is int else None
 
+    @property
+    def is_rejection(self) -> bool:
+        """Whether it is known to reject a leader's request."""
+        return any(self.fields.get(name) is False for name in SUCCESS_FIELDS)
+
 
 @dataclass(eq=False)
 class Moment:

@@ -83,6 +83,7 @@ CONSISTENCY_CHECK = (
     f"{_APPEND}, rule 2: reject a request, even a heartbeat, unless your log has the previous "
     "index with the previous term."
 )
+ACCEPT = f"{_APPEND}, rule 2: reject a request only if your log lacks its previous entry."
 TRUNCATE = (
     f"{_APPEND}, rule 3: delete entries only if one conflicts with a new entry. A request may be "
     "late or repeated."

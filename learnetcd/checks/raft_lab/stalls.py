@@ -86,6 +86,8 @@ def _explain_storm(history: History, deliveries: list[Moment], leader: str) -> F
         if _cannot_match(moment):  # not replying would leave this follower stuck
             text += f" {moment.name} keeps getting requests that do not match its log."
             return Finding(None, f"{text} {EITHER_SIDE} {NO_MATCH}")
+    if any(sent.is_rejection for sent in _sent_in(deliveries)):  # a rejection needs an answer
+        return Finding(None, text)
     return Finding(None, f"{text} A reply that brings no news needs no answer.")
 
 
