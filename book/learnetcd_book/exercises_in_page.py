@@ -25,7 +25,7 @@ from pathlib import Path
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.share import read_code
-from learnetcd.util.text import count, read_text
+from learnetcd.util.text import read_text
 from learnetcd_lessons.checks.exercise import BreakIt, Code, MakeIt
 from learnetcd_lessons.content.chapter import (
     MEMBER_FILE,
@@ -240,8 +240,8 @@ def export_folder() -> str:
 def import_folder(encoded_zip: str) -> str:
     """Merge a zipped learner's folder into this one, and return a report."""
     with folder_merge.unpacked(io.BytesIO(base64.b64decode(encoded_zip))) as source:
-        written, copies = folder_merge.merge(source, progress())
-    report = f"Imported {count(written, 'file')}."
+        news, copies = folder_merge.merge(source, progress())
+    report = f"Imported {news or 'nothing new'}."
     if copies:
         names = ", ".join(str(copy.relative_to(LESSONS_FOLDER)) for copy in copies)
         report += f" The other versions are kept, and an export includes them: {names}."

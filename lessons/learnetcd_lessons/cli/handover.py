@@ -5,7 +5,6 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.util.platforms import shell_command
-from learnetcd.util.text import count
 from learnetcd_lessons.content.chapter import name_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder, folder_merge, my_etcd
@@ -27,9 +26,9 @@ def import_work(export: Path, lessons_dir: Path) -> None:
     with folder_merge.unpacked(export) as source:
         folder.start(lessons_dir, only=[])
         progress = Progress.read(lessons_dir)
-        written, copies = folder_merge.merge(source, progress)
-    print(f"Imported {count(written, 'file')} from {export}.")
-    if not written:
+        news, copies = folder_merge.merge(source, progress)
+    print(f"Imported {news or 'nothing new'} from {export}.")
+    if not news:
         print('Your browser may have given a later export another name, such as "raft (1).zip".')
     if copies:
         print("Where a file had two versions, the one that is not in use is kept as:")

@@ -17,6 +17,7 @@ from time import mktime
 from typing import IO
 
 from learnetcd.errors import UserError
+from learnetcd.util.text import count
 from learnetcd_lessons.content.chapter import MEMBER_FILE, all_ids, chapters
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.grading import folder
@@ -46,8 +47,8 @@ def unpacked(export: Path | IO[bytes]) -> Iterator[Path]:
         yield roots[0]
 
 
-def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
-    """Merge `source` into the folder of `progress`. Return the number of files, and the copies."""
+def merge(source: Path, progress: Progress) -> tuple[str, list[Path]]:
+    """Merge `source` into the folder of `progress`. Return what is new, if any, and the copies."""
     try:
         imported = Progress.read(source)
     except UserError:
@@ -55,8 +56,12 @@ def merge(source: Path, progress: Progress) -> tuple[int, list[Path]]:
             f"Nothing was imported, because {folder.PROGRESS_FILE} is corrupt."
         ) from None
     written, copies = merge_files(imported, progress)
+    before = Progress.read(progress.folder)
     merge_progress(imported, progress)
-    return written, copies
+    if written:
+        return count(written, "file"), copies
+    has_progressed = (progress.by_id, progress.incidents) != (before.by_id, before.incidents)
+    return "your progress" if has_progressed else "", copies
 
 
 def merge_files(imported: Progress, progress: Progress) -> tuple[int, list[Path]]:
