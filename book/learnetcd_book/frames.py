@@ -16,6 +16,7 @@ from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.figures.svg import element
+from learnetcd.view_model.transcript_format import ID
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.stage_script import beat_to_json, build_poster, build_switchable_script
 from learnetcd.views.widgets.transcript import Transcript
@@ -117,6 +118,8 @@ def transcript_script(name: str, transcript: Transcript, *, shows_result: bool =
             pass
         result = beat_to_json(bridge.beat) | {"caption": RESULT, "sentence": [RESULT], "why": ""}
         script |= {"stops": [stop], "number": 0, "first": 0, "beats": [result]}
+        examples = [id_ for lines in transcript.id_lines for id_ in ID.findall(" ".join(lines))]
+        run["ids"] = {example: bridge.prompt.with_real_ids(example) for example in examples}
     return _as_script(name, run | {"stage": script, "transcript": asdict(transcript)})
 
 

@@ -6,6 +6,7 @@ const NO_SERVER =
   "Python could not start: these pages must come from a web server that serves .mjs files as text/javascript.";
 
 const FIRST_REQUESTS_MS = 2000; // what Python was started for goes before the answers that wait for it
+const PATIENCE_MS = 15_000; // after this long, the page offers to stop the reader's code
 const STALLED_MS = 30_000; // after this long without a byte, the page offers to start the download again
 
 let python;
@@ -14,26 +15,25 @@ let starts = 0; // how many times Python has started; each restart loses all clu
 // Tells `progress.js` that the reader has worked, and which run they have solved, if any.
 const reportWork = (solved) => dispatchEvent(new CustomEvent("learnetcd-work", { detail: solved }));
 
-// Sends a request to Python (`in_page.py`), and waits for the reply. Python is stopped if it takes too long.
-async function ask(request, longestMs = Infinity) {
+// Sends a request to Python (`in_page.py`), and waits for the reply. No time limit suits every machine, so if the
+// request runs the reader's code, the reader may stop Python.
+async function ask(request, mayBeEndless = false) {
   python ??= startPython();
   const { send, stop } = await python;
-  let alarm;
-  const late = new Promise((_, reject) => {
-    if (longestMs === Infinity) return;
-    alarm = setTimeout(() => {
-      reject(new Error(`it was stopped after ${longestMs / 1000} s. Is there a loop without an end?`));
-      stop();
-      python = undefined;
-    }, longestMs);
+  const stopButton = action("Stop", () => {
+    stop();
+    python = undefined;
   });
-  const reply = await Promise.race([send(request), late]);
+  const alarm = mayBeEndless && setTimeout(notify, PATIENCE_MS, running, "Your code is still running. ", stopButton);
+  const reply = await send(request);
   clearTimeout(alarm);
+  if (running.contains(stopButton)) running.remove();
   if (reply?.error) throw new Error(reply.error, { cause: reply });
   return reply;
 }
 
 const problem = element("div", { className: "python-problem", role: "alert" });
+const running = element("div", { role: "status" });
 
 // If Python does not arrive, a notice offers another attempt. Requests wait for that, or for the reader to give up.
 function startPython() {
@@ -77,7 +77,7 @@ function startWorker(onReady, onImpossible, onProblem) {
     clearTimeout(alarm);
     worker.onmessage = worker.onerror = null;
     worker.terminate();
-    // Requests that were queued behind the stopped one get an error instead of waiting forever.
+    // The stopped request and those behind it get an error instead of waiting forever.
     for (const respond of waiting.values()) respond({ error: "Python was stopped. Try again." });
   };
   const expectProgress = () => {
@@ -238,6 +238,10 @@ async function live(details) {
     model = alive(saying(STARTS), () => ({ tries, code: "", step: LAST }), told);
   } else if (name) {
     const run = await load(details);
+    // The picture has the IDs of the simulated cluster, so the text must have them too.
+    for (const [example, id] of Object.entries(run.ids ?? {})) {
+      details.dataset.printed = details.dataset.printed.replaceAll(example, id);
+    }
     const first = recorded(run);
     const opening = run.stage.stops[0].step;
     const disks = run.stage.layers.includes("disks");

@@ -1,8 +1,6 @@
 // Exercises in a page with Python: the reader writes code or controls a cluster, and Python checks the
 // result. The reader's files are stored in the browser, and can be exported and imported.
 
-const LONGEST_MS = 60_000; // the page stops code that runs longer than this
-const ASSEMBLY_MS = 3 * LONGEST_MS; // opening the whole member checks the drafts of all its parts
 const DRAFT_MS = 400; // an editor's text is saved after this pause in typing
 const REMINDER_MS = 30 * 24 * 3600_000; // a request for persistent storage is repeated after this time
 
@@ -153,24 +151,24 @@ async function writeHere(details) {
     return made;
   };
   try {
-    await take(await ask({ exercise }, ASSEMBLY_MS));
+    await take(await ask({ exercise }, true));
   } catch ({ message }) {
     return say({ said: message });
   }
   reply.replaceChildren();
   const check = async () => {
     await save(); // first, because code that never ends takes Python's memory with it
-    const stored = await ask({ exercise }, ASSEMBLY_MS);
+    const stored = await ask({ exercise }, true);
     if (editor.get() === draft && stored.text !== base) {
       await take(stored);
       conflict.textContent = "The editor now shows your newer version of this file.";
     }
-    say(await ask({ exercise, wants: "check" }, LONGEST_MS));
+    say(await ask({ exercise, wants: "check" }, true));
   };
   const hint = async () => say(await ask({ exercise, wants: "hint" }));
   const reset = async () => {
     await save();
-    const restored = await ask({ exercise, wants: "reset" }, ASSEMBLY_MS);
+    const restored = await ask({ exercise, wants: "reset" }, true);
     await take(restored);
     say(restored);
   };
@@ -185,7 +183,7 @@ for (const details of document.querySelectorAll("details[data-writes]")) {
 }
 
 const walkHost = {
-  ask: (request) => ask(request, request.raft === "run" ? LONGEST_MS : Infinity),
+  ask: (request) => ask(request, request.raft === "run"),
   makeEditor: (label, onEdit) => makeEditor(label, true, onEdit, { fontSize: 13 }),
   onUnsaved: (isUnsaved) => (isUnsaved ? unsaved.add(walkHost) : unsaved.delete(walkHost)),
 };

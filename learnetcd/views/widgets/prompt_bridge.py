@@ -42,7 +42,7 @@ class PromptBridge:
         self.is_open = True
         self._transcript = transcript
         for line in transcript.earlier:
-            command = self._with_real_ids(line.removeprefix(INPUT))
+            command = self.with_real_ids(line.removeprefix(INPUT))
             self._history.append(command)
             controller.prompt.run(command)
         if transcript.earlier:  # the page shows those commands already
@@ -51,7 +51,7 @@ class PromptBridge:
 
     def run(self, line: str) -> None:
         """Run a line, replacing the transcript's example IDs with the real ones."""
-        line = self._with_real_ids(line)
+        line = self.with_real_ids(line)
         self._lines_received += 1
         self._typed_at = self._step
         self.is_open = True
@@ -109,9 +109,10 @@ class PromptBridge:
     def _step(self) -> int:
         return self._controller.session.full().history.timeline.step
 
-    def _with_real_ids(self, line: str) -> str:
+    def with_real_ids(self, text: str) -> str:
+        """Replace the transcript's example IDs with those that its commands have printed."""
         _, ids = self._progress()
-        return with_real_ids(line, ids)
+        return with_real_ids(text, ids)
 
     def _progress(self) -> tuple[int, dict[str, str]]:
         """The index of the transcript's next command, and the real ID for each example ID."""

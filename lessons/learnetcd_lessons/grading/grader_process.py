@@ -78,7 +78,7 @@ REMOVE_BREAKPOINT = (
 
 def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
     """Grade a learner's file in a separate process."""
-    if sys.platform == "emscripten":  # no processes: the web page stops code that takes too long
+    if sys.platform == "emscripten":  # no processes: the web page lets the reader stop their code
         if isinstance(exercise, Extension | Method) and not can_run_here(exercise):
             return result_from_mistake("This exercise needs trio, which cannot run in a browser.")
         with redirect_stdout(StringIO()) as printed:
