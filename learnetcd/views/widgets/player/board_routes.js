@@ -38,14 +38,20 @@ export function routesOf(board, grid, tiles) {
     });
   }
   const cardEdge = Math.max(0, ...[...grid.cards.keys()].map(grid.headEdge));
+  /** A card is below the tiles of its row. @param {Route} route */
+  const passesCard = ({ near, far }) =>
+    board.rows
+      .slice(Math.min(near.number, far.number), Math.max(near.number, far.number))
+      .some(({ card }) => card);
   let gutters = 0;
   for (const route of all) {
     const { near, far } = route;
     // On a phone, a column can be above the cards. The arrow then goes around them.
-    route.isDetour = Boolean(grid.isNarrow && !near.tile && far.tile && far.x < near.x + APART);
-    route.isLevel = !route.arrow.label && hasClearWay(board, tiles, near, far);
+    const isCovered = near.tile ? passesCard(route) && far.x < cardEdge + APART : far.x < near.x + APART;
+    route.isDetour = Boolean(grid.isNarrow && far.tile && isCovered);
+    route.isLevel = !route.isDetour && !route.arrow.label && hasClearWay(board, tiles, near, far);
     const isBesideHeads = route.isDetour || !far.tile;
-    const edge = Math.max(near.x, far.x, cardEdge);
+    const edge = Math.max(near.tile && far.tile ? near.x - 18 : near.x, far.x, cardEdge);
     route.turn = isBesideHeads ? edge + 18 + 8 * gutters++ : far.x;
   }
   for (const route of all) route.label = label(route, grid, crossing(all, route.near.number, route));
