@@ -3,16 +3,19 @@
 import re
 from xml.dom import minidom
 
-PLOT_TITLE_HEIGHT = 21
+from learnetcd_lessons.jupyter.plot_output import title_lines
+
+PLOT_MARGIN = 7
+PLOT_LINE_HEIGHT = 14
 """In points."""
 LINE_HEIGHT = 22
 """In pixels."""
 MAX_LINES = 3
 
 
-def without_plot_title(svg: str) -> str:
+def without_plot_title(svg: str, title: str) -> str:
     """Cut off the top of a plot, whose letters are only shapes."""
-    return _cropped(_parse(svg), top=PLOT_TITLE_HEIGHT)
+    return _cropped(_parse(svg), top=PLOT_MARGIN + PLOT_LINE_HEIGHT * len(title_lines(title)))
 
 
 def without_title(svg: str, title: str) -> str:

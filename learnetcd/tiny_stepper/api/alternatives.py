@@ -21,7 +21,6 @@ EDITED_COPY = "an edited copy of the folder, or a class of your own as raft="
 CLUSTER_ATTRIBUTES = {
     "act": "cluster.put, cluster.get and a member's methods",
     "configure RULES": EDITED_COPY,
-    "show": "print(cluster), or `cluster` as the last line of a notebook's cell",
     "save load": "cluster.fork(), or the same seed and the same calls",
     "play": "cluster.run(seconds=1) or cluster.run_until(...)",
     "promote": FULL_EDITION,

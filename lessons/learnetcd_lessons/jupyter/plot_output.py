@@ -1,6 +1,7 @@
 """A finished plot, which can be displayed without matplotlib."""
 
 from dataclasses import dataclass
+from textwrap import wrap
 
 from learnetcd.views.figures.canvas.figure import Figure
 
@@ -18,6 +19,11 @@ class Plot:
 
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         return {"text/html": self.html, "text/plain": self.figure.text}
+
+
+def title_lines(title: str) -> list[str]:
+    """Wrap a title to the width of a plot."""
+    return wrap(title, 44)
 
 
 def without_prolog(svg: str) -> str:

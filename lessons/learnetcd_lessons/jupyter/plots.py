@@ -15,9 +15,10 @@ from statistics import NormalDist, mean
 from matplotlib import pyplot
 
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
+from learnetcd_lessons.jupyter.plot_output import Plot, title_lines, without_prolog
 
-SIZE_INCHES = (7.2, 3.5)
+SIZE_INCHES = (4.9, 4)
+"""A phone shows this width whole, with legible letters."""
 Z_95 = NormalDist().inv_cdf(0.975)
 
 
@@ -67,8 +68,8 @@ def finding(title: str, *, x: str, y: str, note: str = "") -> Plot:
     figure = pyplot.gcf()
     figure.set_size_inches(SIZE_INCHES)
     figure.set_layout_engine("constrained")
-    figure.suptitle(title, fontweight="bold")
-    figure.legend(loc="outside lower center", ncols=4, frameon=False, title=note)
+    figure.suptitle("\n".join(title_lines(title)), fontweight="bold")
+    figure.legend(loc="outside lower center", ncols=2, frameon=False, title=note)
     return Plot(capture())
 
 
@@ -82,6 +83,6 @@ def capture() -> Figure:
         figure.savefig(svg, format="svg", bbox_inches="tight", metadata=metadata)
     quantities = " and ".join(axes.get_ylabel() for axes in figure.axes)
     text = f"A plot of {quantities} against {figure.axes[-1].get_xlabel()}."
-    if title := figure.get_suptitle():
+    if title := figure.get_suptitle().replace("\n", " "):
         text = f"{title}. {text}"
     return Figure(without_prolog(svg.getvalue()), text)

@@ -26,8 +26,8 @@ from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
 if TYPE_CHECKING:
     from learnetcd.tiny_stepper.api.cluster import TinyCluster
 
-SHOW_PICTURE = re.compile(r'^cluster\.show\(("\w+")\)\Z', re.M)
-"""A last line that opens one of the stage's pictures, of which we draw a still."""
+SHOW_PICTURE = re.compile(r'^(cluster|mine)\.show\("(\w+)"\)\Z', re.M)
+"""A last line that opens one of the stage's pictures."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,7 +70,9 @@ def run_cell(cell: Cell, namespace: dict[str, object]) -> Output:
         return Output("")
     if cell.imports("matplotlib"):
         return run_plot(cell.code, namespace)
-    output = run(SHOW_PICTURE.sub(r"cluster.draw(\1)", cell.code), namespace)
+    shown = SHOW_PICTURE.search(cell.code)
+    picture = shown[2] if shown else None
+    output = run(SHOW_PICTURE.sub(r"\1", cell.code), namespace)
     if cell.imports("graphviz") and isinstance(output.value, import_module("graphviz").Digraph):
         provide_dot()
         svg = output.value.pipe(format="svg", encoding="utf-8")
@@ -78,12 +80,14 @@ def run_cell(cell: Cell, namespace: dict[str, object]) -> Output:
     if isinstance(output.value, Report):
         return Output(output.printed, output.value.draw())
     if isinstance(output.value, Cluster):
+        if picture:
+            return Output(output.printed, output.value.draw(picture))
         stage = Stage(output.value._runner.session_to_show())
         return _with_film(output.printed, film_so_far(stage), stage.view().beat.caption)
     if type(output.value).__name__ == "TinyCluster":  # importing it would need trio
         from learnetcd.views.widgets.run_bridge import RunBridge  # so would this
 
-        film = RunBridge(cast("TinyCluster", output.value)._run).film()
+        film = RunBridge(cast("TinyCluster", output.value)._run, picture).film()
         return _with_film(output.printed, film, repr(output.value))
     if own_film := getattr(output.value, "film", None):  # its text tells the whole run
         return _with_film(output.text, own_film, own_film.caption)
