@@ -136,7 +136,9 @@ export class Picture {
     this.#size = { width: this.element.clientWidth / zoom, height: this.element.clientHeight / zoom };
     // The presenter page shows the projector's window in a box.
     const projector = this.element.closest(".screen")?.clientWidth ?? innerWidth;
-    if (this.element.closest(".steady")) this.#steadyWidth = (STEADY_SHARE * projector) / zoom;
+    // A phone has no room beside the ring, so it gets the layout of a student's page.
+    const isSteady = this.element.closest(".steady") && projector / zoom >= NARROW;
+    this.#steadyWidth = isSteady ? (STEADY_SHARE * projector) / zoom : undefined;
     this.draw();
   });
 
