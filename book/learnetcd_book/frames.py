@@ -15,8 +15,8 @@ from typing import Any
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd.stepping.stage import Stage
-from learnetcd.views.figures.svg import element
 from learnetcd.view_model.transcript_format import ID
+from learnetcd.views.figures.svg import element
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.stage_script import beat_to_json, build_poster, build_switchable_script
 from learnetcd.views.widgets.transcript import Transcript

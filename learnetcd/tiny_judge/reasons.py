@@ -234,8 +234,8 @@ def _explain_read(
     is_cut_wrongly = missing and case.passes([*case.earlier, replace(read, limit=LARGE_LIMIT)])
     if read.limit and (is_cut_wrongly or (surplus and expected.count > read.limit)):
         return (
-            f"A limit of {read.limit} keeps only the first {read.limit} of the keys, by name. "
-            "Apply it last, to the sorted keys that exist."
+            f"A limit of {read.limit} keeps only the first {read.limit} of the keys that exist, "
+            "once they are sorted by name."
         )
     if missing:
         return _explain_missing_key(case, read, missing[0])
@@ -359,7 +359,7 @@ def _explain_omission(case: _Case, kv: KeyValue, needed: int) -> str:
         return f"{rule}, including that revision. {omission}"
     uncompacted = [step for step in case.difference.messages if not isinstance(step, api.Compact)]
     if case.before.compact_revision and case.passes(uncompacted):
-        return f"{rule}. {omission} It is right without the compaction, which shortens `history`."
+        return f"{rule}. {omission} Without the compaction, which shortens `history`, it is right."
     return f"{rule}. {omission}"
 
 

@@ -18,6 +18,7 @@ from learnetcd_book.workspace import Workspace
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import ScenePart
 from learnetcd_lessons.maps.todays_etcd import draw_read, draw_write
+from learnetcd_lessons.jupyter.plot_output import title_lines
 from learnetcd_lessons.terminal.output import stored_outputs
 
 PAGE_HEIGHT = 711
@@ -205,7 +206,8 @@ def test_a_plot_has_its_title_as_its_caption_and_not_in_its_picture():
     title = plot.text.partition(". ")[0]
     printed = figures.diagram(plot, '"key"')
     assert printed.endswith(f"[{markup.inline(f'{title}.')}])\n\n")
-    baseline = re.search(rf"<!-- {title} -->\s*<g transform=.translate\(\S+ ([\d.]+)", plot.svg)
+    *_, line = title_lines(title)
+    baseline = re.search(rf"<!-- {line} -->\s*<g transform=.translate\(\S+ ([\d.]+)", plot.svg)
     top = re.search(r'viewBox=\\"0 (\d+)', printed)
     assert float(baseline[1]) + 3 < int(top[1])  # 3 points are for the descenders
 

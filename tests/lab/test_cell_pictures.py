@@ -3,15 +3,18 @@
 import json
 import re
 
+import pytest
 from playwright.sync_api import Page, expect
 
 from learnetcd import Cluster
 from learnetcd.views.widgets import styles
+from learnetcd.views.widgets.stage_page import build_page_script, render_page
 from learnetcd_book import source_files
 from learnetcd_book.chapter_page import output_bundles
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.transcripts import transcripts
 from learnetcd_lessons.content.unnumbered import folders_with_cells
+from learnetcd_lessons.jupyter.cells import Lesson
 from learnetcd_lessons.terminal.output import stored_outputs
 from tests.lab.conftest import PAGE_ERRORS
 from tests.lab.stage_page import StagePage
@@ -64,6 +67,41 @@ def test_every_picture_is_legible_on_a_phone(page: Page):
     assert too_small == {}
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     assert PAGE_ERRORS == []
+
+
+def test_a_phone_shows_every_plot_whole(page: Page):
+    outputs = [each for each in pictures_of(*folders_with_cells()) if "A plot of" in each.text]
+    places = show_on_phone(page, outputs)
+    page.set_viewport_size({"width": 360, "height": 740})
+    hidden = [place.evaluate("node => node.scrollWidth - node.clientWidth") for place in places]
+    assert set(hidden) == {0}
+
+
+CARDS_OVER_ARROWS = """() => [...document.querySelectorAll(".board .card")].filter((card) => {
+  const { left, right, top, bottom } = card.firstChild.getBoundingClientRect();
+  return [...document.querySelectorAll(".board .route path")].some((path) =>
+    Array.from({ length: path.getTotalLength() }, (_, length) => path.getPointAtLength(length))
+      .map((point) => point.matrixTransform(path.getScreenCTM()))
+      .some(({ x, y }) => left + 2 < x && x < right - 2 && top + 2 < y && y < bottom - 2));
+}).map((card) => card.textContent)"""
+
+
+@pytest.mark.parametrize("scene", ["lagging-follower", "deposed-leader", "two-readers"])
+@pytest.mark.parametrize("width", [320, 390])
+def test_no_arrow_passes_behind_a_card_on_a_phone(page: Page, scene, width):
+    script = build_page_script(Lesson(9).scene(scene)._runner.session, None, None)
+    page.set_viewport_size({"width": width, "height": 844})
+    page.emulate_media(reduced_motion="reduce")
+    page.set_content(render_page(script | {"is_guided": True}, light=True))
+    arrows = 0
+    for number in range(len(script["beats"])):
+        page.evaluate("(number) => stage.show({ ...stage.script, number })", number)
+        page.evaluate(
+            "async () => { for (const _ of [1, 2, 3]) await new Promise(requestAnimationFrame) }"
+        )
+        arrows += page.locator(".board .route").count()
+        assert page.evaluate(CARDS_OVER_ARROWS) == []
+    assert arrows
 
 
 def test_a_player_opens_at_its_cells_last_step_and_also_has_the_logs(page: Page):

@@ -1,5 +1,6 @@
 """Every edition shows the results of the code cells, with or without the plotting packages."""
 
+import json
 import re
 import sys
 from html import escape
@@ -37,6 +38,24 @@ def test_every_plot_has_a_threshold_and_its_finding_as_alt_text():
                 (stored,) = notebook.written_cell(cell, result)["outputs"]
                 assert f'alt="{escape(result.text)}"' in "".join(stored["data"]["text/html"])
     assert numbers == [3, 5, 12, 15, 16]
+
+
+def first_script(number):
+    results = output.stored_outputs(chapter_by_number(number)).values()
+    return json.loads(next(result.script for result in results if result.script))
+
+
+def test_the_cell_about_members_and_logs_opens_on_them():
+    assert first_script(9)["picture"] == "raft"
+
+
+def test_the_late_watcher_has_a_card_of_its_own_and_a_bar_from_its_start():
+    board = first_script(11)["poster"]["beat"]["board"]
+    early, late = (row["card"] for row in board["rows"] if row["id"].startswith("watcher"))
+    assert "--rev=3" in str(late)
+    assert "--rev" not in str(early)
+    bar = next(line for line in board["lines"] if line["row"] == "watcher 1")
+    assert board["columns"][bar["first"]] == "3"
 
 
 def test_a_verdict_shows_names_as_code_and_everything_else_as_text():

@@ -175,3 +175,16 @@ def test_the_printed_command_makes_no_folder_inside_the_learners(raft: Path, mon
     assert hand_over(RAFT, file) == 2
     assert str(raft) in capsys.readouterr().err
     assert not RAFT.exists()
+
+
+def test_an_import_says_whether_it_has_brought_progress(raft: Path, capsys):
+    site.progress().record(SCENE, ExerciseResult(True, "Done."))
+    for news in "your progress", "nothing new":
+        assert main(["lesson", "start", str(raft), "--import", str(export())]) == 0
+        printed = capsys.readouterr().out
+        assert f"Imported {news} from" in printed
+        assert ("another name" in printed) == (news == "nothing new")
+    Path(site.LESSONS_FOLDER, folder.PROGRESS_FILE).unlink()
+    encoded = base64.b64encode(EXPORT.read_bytes()).decode()
+    assert site.import_folder(encoded) == "Imported your progress."
+    assert site.import_folder(encoded) == "Imported nothing new."

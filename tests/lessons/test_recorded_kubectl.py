@@ -6,7 +6,7 @@ from itertools import pairwise
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.lesson import Cell, Prose
 from learnetcd_lessons.grading import my_etcd, recorded_kubectl
 from learnetcd_lessons.grading.recorded_kubectl import STEP_COMMAND, replay_commands, replay_outage
@@ -54,6 +54,18 @@ def test_the_page_of_a_wrong_store_opens_at_its_wrong_response(program, monkeypa
     why = script["beats"][script["number"]]["why"]
     assert "Expected: the watcher gets 1 event" in why
     assert "Yours: the watcher gets no event" in why
+
+
+def test_the_page_shows_a_learners_method_without_ours(program, monkeypatch):
+    (id_,) = (id_ for id_, method in my_etcd.methods().items() if method.name == "poll")
+    chapter, exercise = exercise_by_id(id_)
+    my_etcd.add(program.parent, id_, chapter.attempt(exercise, "second.py"))
+    monkeypatch.setattr(recorded_kubectl, "render_page", lambda script, **_: script)
+    script = recorded_kubectl.render_kubectl_page(program)
+    views = [beat["code"] for beat in script["beats"] if beat.get("code")]
+    assert any(view["member"] == "my code" for view in views)
+    assert not any(line.get("edit") for view in views for line in view["lines"])
+    assert "bisect_left" not in str(script)
 
 
 def test_an_unknown_command_is_answered_with_the_recorded_ones(program):

@@ -212,6 +212,14 @@ def test_an_exercise_is_solved_by_typing_its_commands_at_the_prompt(number: int,
     assert [re.sub(r"^(\$|\w+ \w+>) ", "", line) for line in typed] == commands
 
 
+def test_a_page_gets_the_id_that_its_picture_has_for_each_example(monkeypatch):
+    monkeypatch.setattr(frames, "_as_script", lambda _name, run: run)
+    _, lease = TRANSCRIPTS["15-1"]
+    run = frames.transcript_script("15-1", lease, shows_result=True)
+    real = int(run["ids"]["694d8f2b6c1e0a05"], 16)
+    assert f"revoke lease {real:x}" in json.dumps(run["stage"]["beats"][0]["board"])
+
+
 def test_a_page_opens_a_transcript_at_its_own_result(monkeypatch):
     monkeypatch.setattr(frames, "_as_script", lambda _name, run: run)
     _, prefixes = TRANSCRIPTS["10-4"]

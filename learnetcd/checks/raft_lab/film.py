@@ -15,7 +15,7 @@ from typing import Any
 from learnetcd.checks.raft_lab.advice import find_cause
 from learnetcd.checks.raft_lab.cluster import Cluster, Event, Packet, Step
 from learnetcd.checks.raft_lab.guard import ENDLESS_LOOP, Program
-from learnetcd.checks.raft_lab.history import Finding, History, Moment
+from learnetcd.checks.raft_lab.history import Finding, History
 from learnetcd.checks.raft_lab.member import INTERFACE, Member
 from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.runner import Failure, replay

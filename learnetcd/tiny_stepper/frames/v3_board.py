@@ -245,13 +245,22 @@ def _watcher(
         status = Text(f"got {', '.join(early)}: before its start", "bad")
     yield BoardRow(row, cursor.name, Card((command, status)), notes=tuple(notes))
     column = axis.column(cursor.revision)
-    if not early:
-        first = axis.column(cursor.start) if axis.first < cursor.start <= cursor.revision else -1
+    start = cursor.start or _implied_start(cursor, history)
+    if not early and (cursor.start or start <= cursor.revision):
+        first = axis.column(start) if axis.first < start <= cursor.revision else -1
         yield Line(f"{row} cursor", row, first, column, "bad" if problem else "active", is_cursor=True)
     for number, version in enumerate(reversed(sent)):
         id_ = f"{row} event {number}" if number else f"{row} event"
         tone: Tone = "bad" if version.revision < cursor.start else "active"
         yield BoardArrow(id_, _tile_id(version.key, version.revision), row, tone=tone)
+
+
+def _implied_start(cursor: Cursor, history: Sequence[Version]) -> int:
+    """A watch from now on starts after the changes to its keys that it was never sent."""
+    if cursor.received is None:
+        return 0
+    passed = (one for one in history if one.key in cursor.keys and one.revision <= cursor.revision)
+    return max((one.revision + 1 for one in passed if one not in cursor.received), default=0)
 
 
 def _has_moved_back(cursor: Cursor) -> bool:

@@ -122,6 +122,16 @@ def test_a_message_storm_is_named_with_its_cycle_and_no_rule(tmp_path):
     assert not recorded.rule
 
 
+@pytest.mark.parametrize("condition", ["index > len(self.log.entries)", "not request.entries"])
+def test_a_wrong_rejection_is_named_instead_of_the_storm_that_follows(tmp_path, condition):
+    check = "self.log.term_at(index) != request.previous_term"
+    recorded, text = explain(tmp_path, {check: f"{condition} or {check}"}, "snapshots")
+    assert recorded.rule == rules.ACCEPT, text
+    assert "storm" not in text
+    (mistake,) = (beat for beat in recorded.beats if beat.label == film.MISTAKE)
+    assert "rejects it" in mistake.caption
+
+
 def test_a_storm_of_rejections_is_not_cured_by_silence(tmp_path):
     edits = {
         "if next_index < self.next_index[peer]:": "if True:",

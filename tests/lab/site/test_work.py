@@ -122,6 +122,29 @@ def open_editor(page: Page, site: str) -> Locator:
     return editor
 
 
+def test_slow_code_runs_until_the_reader_stops_it(site: str, page: Page):
+    page.clock.install()
+    editor = open_editor(page, site)
+    verdict = page.locator("[data-writes] > [role=status]")
+    check = page.get_by_role("button", name="Check")
+    stub = editor.evaluate(GET_TEXT)
+    beyond_the_guard = "import itertools; any(itertools.repeat(0))"
+    editor.evaluate(SET_TEXT, stub.replace("raise NotImplementedError", beyond_the_guard))
+    check.click()
+    stop = page.get_by_role("button", name="Stop")
+    expect(stop).to_be_visible(timeout=PYTHON_MS)
+    page.clock.fast_forward("10:00")
+    expect(verdict).to_be_empty()
+    stop.click()
+    expect(verdict).to_contain_text("Python was stopped")
+    expect(stop).to_be_hidden()
+    chapter, exercise = exercise_by_id("3.3")
+    editor.evaluate(SET_TEXT, chapter.text(f"{exercise.name}/solution.py"))
+    check.click()
+    expect(verdict).to_contain_text("Done", timeout=PYTHON_MS)
+    assert PAGE_ERRORS == []
+
+
 FULL_STORAGE = """() => {
   const put = IDBObjectStore.prototype.put;
   IDBObjectStore.prototype.put = function (...values) {

@@ -157,7 +157,9 @@ class _Picture:
             self.uncompacted = self.store
         if isinstance(message, api.Watch):
             start = message.start_revision or self.store.revision + 1
-            self.cursors = [Cursor("watcher", message.keys, start - 1)]
+            self.cursors = [
+                Cursor("watcher", message.keys, start - 1, start=message.start_revision)
+            ]
         if contents:
             history = tuple(map(version_of, contents.history))
             leases = {id_: Lease(ttl_s) for id_, ttl_s in contents.leases.items()}
@@ -166,10 +168,10 @@ class _Picture:
         if isinstance(message, api.Request):
             self.exchanges = [Exchange("client", message, outcome.response, problem)]
         elif self.cursors and (message == POLL or isinstance(message, api.Watch)):
-            events = outcome.events.get(SLOW_WATCHER)
-            latest = version_of(events[-1].kv) if events else None
+            sent = tuple(version_of(event.kv) for event in outcome.events.get(SLOW_WATCHER, ()))
+            latest = sent[-1] if sent else None
             problem = problem.removeprefix("mvcc: required ")
-            cursor = self.cursors[0]._replace(latest=latest, problem=problem)
+            cursor = self.cursors[0]._replace(latest=latest, with_latest=sent[:-1], problem=problem)
             if contents and SLOW_WATCHER in contents.positions:
                 cursor = cursor._replace(revision=contents.positions[SLOW_WATCHER] - 1)
             self.cursors = [cursor]
