@@ -17,8 +17,8 @@ from learnetcd_book.printed.raft_page import raft_on_one_page
 from learnetcd_book.workspace import Workspace
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import ScenePart
-from learnetcd_lessons.maps.todays_etcd import draw_read, draw_write
 from learnetcd_lessons.jupyter.plot_output import title_lines
+from learnetcd_lessons.maps.todays_etcd import draw_read, draw_write
 from learnetcd_lessons.terminal.output import stored_outputs
 
 PAGE_HEIGHT = 711
