@@ -14,7 +14,7 @@ from learnetcd.tiny_judge.comparison import Difference, play
 from learnetcd.tiny_judge.contents import Contents, find_origin, step_pairs
 from learnetcd.tiny_judge.recording import Message, operations
 from learnetcd.tiny_judge.replay import Outcome, Step
-from learnetcd.tiny_judge.short_runs import ALL, DELETE_A, PUT_A, PUT_A_AGAIN
+from learnetcd.tiny_judge.short_runs import ALL, DELETE_A, GET_ALL, PUT_A, PUT_A_AGAIN, PUT_B
 from learnetcd.tiny_judge.symptoms import first_wrong_watcher, show
 from learnetcd.tiny_judge.symptoms import version_name as at
 from learnetcd.tiny_judge.wording import describe
@@ -60,9 +60,9 @@ class _Case:
         """Whether the copy is right in another run. A recording of Kubernetes is not varied."""
         return not self.difference.recording.snapshot and not play(self.difference.code, steps)
 
-    def reports(self, *writes: Message, since: int) -> bool:
-        """Whether the copy's watcher is right about these writes to a new store."""
-        return not play(self.difference.code, [*writes, api.Watch(ALL, since)])
+    def passes_alone(self, *steps: Message) -> bool:
+        """Whether the copy is right in a short run that tests one rule, whatever run has failed."""
+        return not play(self.difference.code, steps)
 
 
 def find_reason(difference: Difference) -> Reason | None:
@@ -230,16 +230,15 @@ def _explain_read(
     for extra in _without(theirs, ours):
         if text := _explain_extra_key(read, extra, case.before.history):
             return text
-    missing, surplus = _without(ours, theirs), _without(theirs, ours)
-    is_cut_wrongly = missing and case.passes([*case.earlier, replace(read, limit=LARGE_LIMIT)])
-    if read.limit and (is_cut_wrongly or (surplus and expected.count > read.limit)):
+    missing = _without(ours, theirs)
+    if read.limit and (_is_limit_to_blame(case, read) if missing else len(theirs) > read.limit):
         return (
             f"A limit of {read.limit} keeps only the first {read.limit} of the keys that exist, "
             "once they are sorted by name."
         )
     if missing:
         return _explain_missing_key(case, read, missing[0])
-    if surplus:
+    if _without(theirs, ours):
         return ""
     if len(ours) != len(theirs):
         return "A read returns each key once."
@@ -250,6 +249,13 @@ def _explain_read(
     if actual.count == len(ours):
         return "Despite a limit, the count is that of all the matching keys."
     return "The count is that of the requested keys that exist, each once."
+
+
+def _is_limit_to_blame(case: _Case, read: api.Range) -> bool:
+    if case.difference.recording.snapshot:
+        writes, get_first = (PUT_B, PUT_A), api.Range(ALL, limit=1)
+        return case.passes_alone(*writes, GET_ALL) and not case.passes_alone(*writes, get_first)
+    return case.passes([*case.earlier, replace(read, limit=LARGE_LIMIT)])
 
 
 def _explain_extra_key(read: api.Range, extra: KeyValue, history: list[KeyValue]) -> str:
@@ -352,10 +358,11 @@ def _explain_poll(case: _Case) -> str:
 def _explain_omission(case: _Case, kv: KeyValue, needed: int) -> str:
     rule = f"A watcher receives every change to its keys from revision {needed} on"
     omission = f"Yours omits {at(kv)}."
-    reports_puts = case.reports(PUT_A, PUT_A_AGAIN, since=2)
-    if not kv.version and reports_puts and not case.reports(PUT_A, DELETE_A, since=2):
+    watch = api.Watch(ALL, 2)
+    reports_puts = case.passes_alone(PUT_A, PUT_A_AGAIN, watch)
+    if not kv.version and reports_puts and not case.passes_alone(PUT_A, DELETE_A, watch):
         return f"{omission} A delete is an event too."
-    if kv.mod_revision == needed and not case.reports(PUT_A, since=2):
+    if kv.mod_revision == needed and not case.passes_alone(PUT_A, watch):
         return f"{rule}, including that revision. {omission}"
     uncompacted = [step for step in case.difference.messages if not isinstance(step, api.Compact)]
     if case.before.compact_revision and case.passes(uncompacted):
