@@ -245,9 +245,9 @@ def _watcher(
         status = Text(f"got {', '.join(early)}: before its start", "bad")
     yield BoardRow(row, cursor.name, Card((command, status)), notes=tuple(notes))
     column = axis.column(cursor.revision)
-    start = cursor.start or _implied_start(cursor, history)
-    if not early and (cursor.start or start <= cursor.revision):
-        first = axis.column(start) if axis.first < start <= cursor.revision else -1
+    since = cursor.start or _implied_start(cursor, history)
+    if not early and (cursor.start or since <= cursor.revision):
+        first = axis.column(since) if axis.first < since <= cursor.revision else -1
         yield Line(f"{row} cursor", row, first, column, "bad" if problem else "active", is_cursor=True)
     for number, version in enumerate(reversed(sent)):
         id_ = f"{row} event {number}" if number else f"{row} event"
