@@ -81,8 +81,12 @@ class Spoilers:
         blocks: list[Block] = []
         for block in without_comments(page).blocks:
             if isinstance(block, Code):
-                lines = (replace(one, text=one.text.partition("  # ")[0]) for one in block.code.lines)
-                blocks.append(Code(replace(block.code, lines=tuple(lines), summary="", whole_lines=())))
+                lines = (
+                    replace(one, text=one.text.partition("  # ")[0]) for one in block.code.lines
+                )
+                blocks.append(
+                    Code(replace(block.code, lines=tuple(lines), summary="", whole_lines=()))
+                )
             elif isinstance(block, Heading):
                 blocks.append(block)
         return replace(page, blocks=blocks, folded=[], full=None)
@@ -104,7 +108,8 @@ class Spoilers:
         if self.earlier_violations and beat.board and beat.before.violation == beat.after.violation:
             beat = map_frames(beat, lambda frame: replace(frame, violation=""))
         beat = map_frames(beat, self._remove_from_frame)
-        if self.unsynced_commits and not beat.board:  # a caption's words have their tiles' colors
+        has_other_tiles = self.unsynced_commits or self.conflicts
+        if has_other_tiles and not beat.board:  # a caption's words have their tiles' colors
             beat = replace(beat, caption=colored(Sentence(beat.caption), element_looks(beat.after)))
         return replace(
             beat,

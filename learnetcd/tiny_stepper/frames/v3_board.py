@@ -247,7 +247,9 @@ def _watcher(
     column = axis.column(cursor.revision)
     if not early:
         first = axis.column(cursor.start) if axis.first < cursor.start <= cursor.revision else -1
-        yield Line(f"{row} cursor", row, first, column, "bad" if problem else "active", is_cursor=True)
+        yield Line(
+            f"{row} cursor", row, first, column, "bad" if problem else "active", is_cursor=True
+        )
     for number, version in enumerate(reversed(sent)):
         id_ = f"{row} event {number}" if number else f"{row} event"
         tone: Tone = "bad" if version.revision < cursor.start else "active"

@@ -86,7 +86,9 @@ def meaning(key: str, presentation: Presentation, shown: Shown) -> Meaning:
 
 def _takes_counts(presentation: Presentation, shown: Shown) -> bool:
     """Whether digits are counts, and not members of the picture."""
-    return presentation.counted_question is not None and (shown != "picture" or presentation.is_voting)
+    return presentation.counted_question is not None and (
+        shown != "picture" or presentation.is_voting
+    )
 
 
 def _meaning_on_picture(key: str, presentation: Presentation) -> Meaning:

@@ -78,7 +78,9 @@ def _move_votes(
     keys = _new_keys(rehearsed, record.votes, new_lines)
     for key in [key for key in record.votes if key.isdecimal() and key not in keys]:
         record.set_aside(key)
-    numbers = {key: number for key, number in record.question_numbers.items() if key in record.votes}
+    numbers = {
+        key: number for key, number in record.question_numbers.items() if key in record.votes
+    }
     record.question_numbers = {keys.get(key, key): number for key, number in numbers.items()}
     record.votes = {keys.get(key, key): vote for key, vote in record.votes.items()}
     vote = None
@@ -103,7 +105,12 @@ def _new_keys(
             is_in_place = part.number in new_lines.get(int(key), ())
             has_same_text = vote.question == part.text
             if is_same or (any(vote.counts) and (is_in_place or has_same_text)):
-                rank = (is_same and is_in_place, is_in_place and has_same_text, is_same, is_in_place)
+                rank = (
+                    is_same and is_in_place,
+                    is_in_place and has_same_text,
+                    is_same,
+                    is_in_place,
+                )
                 pairs.append((rank, key, str(part.number)))
     keys: dict[str, str] = {}
     for _, key, line in sorted(pairs, key=lambda pair: pair[0], reverse=True):

@@ -104,7 +104,7 @@ class LectureView:
         lanes = tuple(member.id for member in view.beat.after.members)  # even under a partition
         view = replace(view, stops=view.stops[: view.number + 1], lanes=lanes)
         if self.shown == "slide":  # an answer's explanation replaces the caption
-            view = replace(view, beat=replace(view.beat, caption=""))
+            view = replace(view, beat=replace(view.beat, caption=presentation.spoilers.edit))
         history = History(run, view)
         if presentation.film:  # it gets no timeline, on which a click could not rewind it
             view = replace(view, stops=view.stops[-1:], number=0)

@@ -137,7 +137,7 @@ export class Picture {
     // The presenter page shows the projector's window in a box.
     const projector = this.element.closest(".screen")?.clientWidth ?? innerWidth;
     // A phone has no room beside the ring, so it gets the layout of a student's page.
-    const isSteady = this.element.closest(".steady") && projector / zoom >= NARROW;
+    const isSteady = this.element.closest(".steady") && !isStacked(projector / zoom, this.#size.height);
     this.#steadyWidth = isSteady ? (STEADY_SHARE * projector) / zoom : undefined;
     this.draw();
   });
