@@ -535,10 +535,13 @@ def test_the_presenter_page_jumps_to_a_card(
 SPILLED = """() => {
   const box = document.querySelector("#now").getBoundingClientRect();
   const parts = document.querySelectorAll("#now :is(.disc, .tile, .part, .sentence > p)");
-  const isOutside = ({ width, left, right, top, bottom }) =>
-    width && (left < box.left - 1 || right > box.right + 1 || top < box.top - 1 || bottom > box.bottom + 1);
+  const isOutside = part => {
+    const { width, left, right, top, bottom } = part.getBoundingClientRect();
+    const excess = [box.left - left, right - box.right, box.top - top, bottom - box.bottom];
+    return width && Math.max(...excess) > 1;
+  };
   const isCovered = !document.querySelector("#now .slide").hidden;
-  return isCovered ? [] : [...parts].filter(part => isOutside(part.getBoundingClientRect())).map(part => part.textContent);
+  return isCovered ? [] : [...parts].filter(isOutside).map(part => part.textContent);
 }"""
 
 

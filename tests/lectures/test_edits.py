@@ -131,7 +131,8 @@ def test_an_edit_follows_its_code_into_another_file():
 
 def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
     removed = (
-        "card: No expiry\ndelete: `self.next_snapshot = None` in v3/member.py\nscenario: lease-expiry\n"
+        "card: No expiry\ndelete: `self.next_snapshot = None` in v3/member.py\n"
+        "scenario: lease-expiry\n"
         'show: RequestCompleted\n" The lease is granted.\nask: And now?\n- it stays\n'
         "- it ends: KeyChanged\nshow: the end\ncard: No comparison"
     )
