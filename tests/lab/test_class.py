@@ -534,7 +534,7 @@ def test_the_presenter_page_jumps_to_a_card(
 
 SPILLED = """() => {
   const box = document.querySelector("#now").getBoundingClientRect();
-  const parts = document.querySelectorAll("#now :is(.disc, .tile, .part, .sentence > p)");
+  const parts = document.querySelectorAll("#now :is(.disc, .tile, .part, .meter, .sentence > p)");
   const isOutside = part => {
     const { width, left, right, top, bottom } = part.getBoundingClientRect();
     const excess = [box.left - left, right - box.right, box.top - top, bottom - box.bottom];
@@ -546,7 +546,7 @@ SPILLED = """() => {
 
 
 @pytest.mark.parametrize(
-    ("name", "width"), [("election", 320), ("election", 390), ("etcd-bugs", 360), ("wal", 430)]
+    ("name", "width"), [("two-leaders", 320), ("election", 390), ("etcd-bugs", 360), ("locks", 430)]
 )
 def test_a_phone_shows_the_presenter_every_picture(name, width, phones, tmp_path, monkeypatch):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))

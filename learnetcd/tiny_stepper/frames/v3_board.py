@@ -77,7 +77,8 @@ def draw_store(
     `left_ms` has the time of each lease whose clock is running. With `uncompacted`, a copy from
     before the latest compaction, the versions that it has dropped stay visible as outlines.
     """
-    first = min(2, store.revision, *(max(1, one.revision) for one in (*cursors, *replicas)))
+    reached = [one.revision for one in cursors] + [one.revision for one in replicas]
+    first = max(1, min(2, store.revision, *reached))
     # A wrong store may hold a version from beyond its own revision.
     last = max([store.revision, *(version.revision for version in store.history)])
     axis = Axis(first, last)

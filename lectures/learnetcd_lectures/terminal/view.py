@@ -135,10 +135,13 @@ class LectureView:
             return ""
         if not presentation.room.is_open:
             return FINAL_NOTICE
+        answers = sum(presentation.room.counts())
         if presentation.room.has_typed_counts:
             typed = " ".join(map(str, presentation.room.counts()))
-            return f"Counted {typed}. Type them again to correct them, or press → to go on."
-        if answers := sum(presentation.room.counts()):
+            return (
+                f"{count(answers, 'answer')}: {typed}. Type them again to correct them, or press →."
+            )
+        if answers:
             return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
         example = hands_example(len(presentation.part.options))
         return f"The vote is open. For hands, type the counts, as in {example}, and Enter."

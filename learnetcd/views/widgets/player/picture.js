@@ -250,6 +250,8 @@ export class Picture {
     // Once the ring has made room for the stores, it does not move again on the way back.
     this.#storesWidth = Math.max(this.#storesWidth, storesWidthOf(after));
     let { layers } = this;
+    // Below the logs, a meter of copies needs the same room as one of votes, which a lecture may withhold.
+    if (after.meters.length && layers.includes("logs")) layers = [...layers, "votes"];
     const isColumn = this.#isColumn;
     if (isColumn) {
       const omitted = ids.length > 3 || height < COLUMN_WITH_LOGS ? ["votes", "logs"] : ["votes"];
