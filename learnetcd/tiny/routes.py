@@ -28,7 +28,7 @@ async def handle_client(member: Etcd, connection: Connection, request: h11.Reque
     body = await connection.receive_body(MAX_REQUEST_BYTES)
     method = "GET" if request.method == b"HEAD" else request.method.decode()
     path, _, query = request.target.decode().partition("?")
-    match method, path.strip("/").split("/"):
+    match method, path.removeprefix("/").rstrip("/").split("/"):
         case _, ["v2", "keys", *_]:
             fields = parse_qsl(f"{query}&{body.decode()}", keep_blank_values=True, errors="strict")
             await keys.handle(member.keys, connection, method, path, dict(fields))

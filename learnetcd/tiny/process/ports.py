@@ -62,12 +62,15 @@ def raise_file_limit() -> int:
 def once_ready(member: Etcd, handler: Handler) -> Handler:
     """Make clients wait while the store is far behind, as that of a member that has just joined."""
     raft = member.raft
-    # Without a saved commit index, we have applied none of our entries, and only a leader can help.
-    recovered = raft.log.last.index if raft.saved_commit == raft.log.snapshot.index else 0
+    has_commit_index = raft.saved_commit > raft.log.snapshot.index
+    last_at_start = raft.log.last.index
 
     def is_ready() -> bool:
-        has_joined = member.us.id in member.roster.urls or member.us.id in member.roster.removed
-        return has_joined and member.applied_index >= min(recovered, raft.log.last.index)
+        if member.us.id not in (*member.roster.urls, *member.roster.removed):
+            return False
+        # Without a commit index, we could apply none of our entries at the start. A leader will
+        # commit them, or else overwrite them.
+        return has_commit_index or member.applied_index >= min(last_at_start, raft.log.last.index)
 
     async def handle(connection: Connection, request: h11.Request) -> None:
         with trio.move_on_after(REQUEST_TIMEOUT_SECONDS):
