@@ -131,7 +131,8 @@ def test_an_edit_follows_its_code_into_another_file():
 
 def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
     removed = (
-        "card: No expiry\ndelete: `self.removed_since()` in etcd.py\nscenario: lease-expiry\n"
+        "card: No expiry\ndelete: `self.next_snapshot = None` in v3/member.py\n"
+        "scenario: lease-expiry\n"
         'show: RequestCompleted\n" The lease is granted.\nask: And now?\n- it stays\n'
         "- it ends: KeyChanged\nshow: the end\ncard: No comparison"
     )
@@ -147,7 +148,7 @@ def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
         if presenter.presentation.is_voting:
             assert room.vote("ann", room.number, 1) == ""
     assert "The lease is granted." in points
-    assert any("line 6: etcd.py has no `self.removed_since()`" in note for note in notes)
+    assert any("line 6: v3/member.py has no `self.next_snapshot = None`" in note for note in notes)
     assert [(sum(one.counts), one.right) for one in record.votes.values()] == [(1, None), (1, 2)]
     assert any("The lease is granted." in slide.svg for slide in draw_slides(lecture, Path()))
 
