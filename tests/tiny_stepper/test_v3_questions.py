@@ -82,6 +82,14 @@ def test_a_read_or_a_renewal_is_shown_without_the_log(request_, name, arrows, ro
     assert boxes(run, response) == ["receive", "ask", *route, "respond", "result"]
 
 
+def test_the_outline_of_a_put_leaves_out_the_envelopes():
+    run = cluster()
+    moments = settle(run, v3_command(api.Put("x", "2"), "S1"))
+    labels = {item.label for one in moments if one.outline for item in one.outline.items}
+    assert {"route()", "send_messages()", "put()"} <= labels
+    assert labels.isdisjoint({"send()", "receive()", "normalize_url()", "widen()"})
+
+
 def test_the_quorum_panel_counts_the_confirmations():
     run = cluster(size=5)
     run.perform(Command("crash", "S5"))

@@ -18,6 +18,7 @@ from trio.lowlevel import Task
 from learnetcd.tiny_stepper.beats.step import Step
 from learnetcd.tiny_stepper.captions.turns import describe_event
 from learnetcd.tiny_stepper.code_view.code import StepCode, view_at
+from learnetcd.tiny_stepper.loading.imports import file_name
 from learnetcd.tiny_stepper.simulation.activity import TaskEvent
 from learnetcd.tiny_stepper.simulation.machine import Machine
 from learnetcd.tiny_stepper.simulation.tasks import (
@@ -36,6 +37,14 @@ from learnetcd.view_model.code.task_outline import OutlineItem, TaskOutline, Wai
 
 SETUP = ("__init__", "check_tail", "open_directory")
 """Constructors, and the guards that `Wal.__init__` calls."""
+PLUMBING = {
+    "server.py",
+    "cluster/urls.py",
+    "cluster/transport.py",
+    "cluster/membership.py",
+    "v3/order.py",
+}
+"""A whole member runs these for every input. They get an item only if something happens there."""
 
 
 def outline_of(
@@ -165,6 +174,8 @@ def _events_of_task(
             kept.append(event)
     covered = _paths(kept + stack if waits_for_worker(task) else kept)
     for path in _paths(events) - covered:
+        if machine.world.sources.is_whole and file_name(path) in PLUMBING:
+            continue
         if busiest := _busiest([call for call in starts if call.path == path]):
             kept.append(starts[busiest])
     return [event for event in [*resumptions, *events, *stack] if event in kept]

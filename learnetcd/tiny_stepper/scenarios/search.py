@@ -66,6 +66,7 @@ STORIES_BY_FILE = {
     "v3/reads.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
     "cluster/peers.py": (*READ_STORIES, *_named("lost-requests lost-leader")),
     "v3/messages.py": _named("lagging-read forwarded-renewal"),
+    "v3/order.py": _named("atomic-txn key-ranges"),
     "v3/leases.py": (*_named("expiring-lease"), *LEASE_STORIES, *_named("lost-leader")),
     "state.py": _named("restored-history"),
     "etcd.py": _named(

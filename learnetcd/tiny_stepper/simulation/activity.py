@@ -44,7 +44,8 @@ class Activity:
     def add_send(self, packet_number: int) -> None:
         """Record that the running line sends a packet, unless its call is not being recorded."""
         for frame, line in walk_stack(currentframe()):
-            if call := call_of(frame):
+            # A whole member's transport only adds an envelope to what its caller sends.
+            if (call := call_of(frame)) and call.qualified_name != "Transport.send":
                 event = self.sent[packet_number] = TaskEvent(current_task(), call, "sends", line)
                 self.add(event)
                 return

@@ -271,7 +271,7 @@ PERSISTENCE = {
     ),
     "takes its saved log for committed": (
         rules.VOLATILE,
-        {"self.commit_index = self.log.snapshot.index": "self.commit_index = self.log.last.index"},
+        {"self.commit_index = self.recover_commit()": "self.commit_index = self.log.last.index"},
     ),
     "saves its whole log again for each entry": (
         rules.PERSIST,
