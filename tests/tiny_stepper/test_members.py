@@ -22,7 +22,7 @@ from learnetcd.view_model.facts.quorum import standing_meters
 from learnetcd.view_model.pictures import INSIDE
 from learnetcd.view_model.target import Target
 from learnetcd_tui.players.tiny_controller import TinyController
-from tests.tiny_stepper.copies import copy_with
+from tests.tiny_stepper.copies import copy_with, play_until
 from tests.tiny_stepper.projects import PRE_VOTE_AS_FOLLOWER, copy_of
 
 
@@ -97,6 +97,16 @@ def test_a_change_that_the_roster_refuses_is_committed_all_the_same():
     refusals = [beat for beat in cluster._run.beats() if "the roster refuses it" in beat.caption]
     assert refusals[0].code.function == "set_url"
     assert len(cluster.members) == 3
+
+
+def test_a_sole_leader_that_has_added_a_member_steps_down_for_lack_of_a_majority():
+    cluster = TinyCluster(1, layers=True)
+    cluster.add_member(start=False)
+    cluster._run.perform(Command("put", "S1", key="x", value="1"))
+    cluster._run.draw()
+    beat = play_until(cluster._run, "step-down")
+    assert "no majority" in beat.caption
+    assert beat.code.function == "check_quorum"
 
 
 def test_a_commit_record_takes_no_step_and_is_no_risk():

@@ -82,7 +82,8 @@ def explain(step: Step) -> Explanation | None:
         caption = compose("{who} has been removed, and its process ends.", who=members(step.name))
         words = Words(caption, REMOVED_RULE, f"{step.name} leaves", "membership")
         return Explanation(words, "etcd.py", Landmark("run", calls="cancel"))
-    if not (step.new.roster and step.old.is_up and step.new.is_up) or step.is_queued:
+    is_whole = any(state.roster for state in step.after.values())  # a new member has none yet
+    if not (is_whole and step.old.is_up and step.new.is_up) or step.is_queued:
         return None
     if step.old.roster != step.new.roster:
         return _adoption(step)
