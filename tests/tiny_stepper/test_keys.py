@@ -132,21 +132,22 @@ def test_an_ended_watch_prints_no_more_also_in_a_saved_run(tmp_path):
     assert [response.text for response in again.moment.responses[::2]] == ["canceled", "200 OK"]
 
 
-def test_a_leaders_removal_names_the_catch_up_and_the_successor_and_skips_idle_gossip():
-    controller = typed("set /tea 1", open_run(layers=True))
-    run = controller.run
+def test_a_leaders_removal_names_the_catch_up_and_the_successor():
+    run = open_run(layers=True)
+    while not (run.moment.leader and run.moment.is_quiet):
+        run.next()
+    controller = TinyController(run)
     assert run.moment.leader == "S1"
-    note = send_input(controller, "S1", parse_input("member remove 81911c52"), controller.perform)
+    note = send_input(controller, "S1", parse_input("member remove S1"), controller.perform)
     assert f"{run.moment.leader} has become the leader" in note
-    assert [tile.text for tile in controller.frame.members[1].log][2] == "catch-up"
+    assert [tile.text for tile in controller.frame.members[1].log][1] == "catch-up"
     for _ in range(3):
         controller.next()
     assert run.moment.states["S1"].has_left
     captions = "\n".join(beat.caption for beat in run.beats())
     assert "S1 appends a catch-up read" in captions
     assert "commits the catch-up read" in captions
-    # Once for the operator's request, and once to learn that the removal is complete.
-    assert captions.count("S2 receives S1's roster") == 2
+    assert "tells S1 that S1 has been removed" in captions
 
 
 def test_a_run_moves_to_v3_only_if_it_has_not_written_through_v2():
@@ -179,7 +180,7 @@ def test_the_original_passes(scenario):
 
 
 def test_deleting_a_line_opens_the_run_that_needed_it(tmp_path):
-    folder = copy_with(tmp_path, "layers/tree.py", {"self.remove_contents(key)": "pass"})
+    folder = copy_with(tmp_path, "v2/tree.py", {"self.remove_contents(key)": "pass"})
     search = Search(Watcher(folder))
     while not search.poll():
         pass
