@@ -225,3 +225,16 @@ def test_why_gives_the_reason_for_a_read_before_how_etcd_differs():
         run.next()
     run.etcdctl(run.moment.leader, "get x")
     use(TinyApplication(run, animates=False), scenario, size=(100, 40))
+
+
+@pytest.mark.parametrize(("name", "is_v3"), [("etcd.py", True), ("routes.py", False)])
+def test_an_edit_of_a_file_beside_the_core_leads_to_whole_members(name, is_v3, tmp_path):
+    write_released(tmp_path)
+    watcher = written(Watcher(tmp_path, size=1))
+    file = tmp_path / name
+    file.write_text(f"{file.read_text('utf-8')}EDITED = True\n", "utf-8")
+    assert has_v3_edit(tmp_path) == is_v3
+    watcher.catch_up()
+    assert f"You have edited {name}" in watcher.poll()
+    assert (watcher.run.sources.is_v3, watcher.run.sources.has_layers) == (is_v3, not is_v3)
+    assert watcher.run.moment.states["S1"].store == {"x": "1"}
