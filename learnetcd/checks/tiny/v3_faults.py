@@ -17,6 +17,7 @@ from learnetcd.checks.tiny.cluster import Cluster, EtcdCluster, Step, simulate
 from learnetcd.checks.tiny.editions import Edition
 from learnetcd.checks.tiny.invariants import Invariants, ViolationError
 from learnetcd.hooks.determinism import deterministic
+from learnetcd.tiny.raft import Message
 
 KEYS = ("x", "y")
 CLIENTS = 3
@@ -24,6 +25,7 @@ CLIENT_TIMEOUT_S = 1
 TTL_S = 2
 CALM_S = 8
 """The time before the faults. Each election restarts the leases' timers, so few end after it."""
+LAG_S = 0.4
 
 
 def run(edition: Edition, seed: int) -> harness.Run:
@@ -44,10 +46,24 @@ def run(edition: Edition, seed: int) -> harness.Run:
     # One event wakes several tasks here, so their order must follow from the seed too.
     with harness.small_limits(edition, seed), deterministic(str(seed)):
         try:
-            simulate(edition, seed, scenario, EtcdCluster)
+            simulate(edition, seed, scenario, EtcdCluster if seed % 2 else LaggingCluster)
         except ViolationError as violation:
             result.violation = str(violation)
     return result
+
+
+class LaggingCluster(EtcdCluster):
+    """m3 gets its entries late. They have a connection of their own, so answers overtake them."""
+
+    def _send(self, message: Message) -> None:
+        if message.receiver == "m3" and isinstance(message.body, self.edition.raft.AppendEntries):
+            self.nursery.start_soon(self._send_late, message)
+        else:
+            super()._send(message)
+
+    async def _send_late(self, message: Message) -> None:
+        await trio.sleep(LAG_S)
+        super()._send(message)
 
 
 class Clients:
