@@ -6,6 +6,9 @@ The presenter writes the record after each step. This lets a restarted lecture r
 left off, lets the notes in a second terminal follow along, and allows classes to be compared. The
 record includes the lecture's text, so both terminals use the same version even if the file has
 changed. It contains counts but no names.
+
+A question's words are written before its vote opens. The votes that have arrived since the last
+write are in the room's file, from which `read` takes them after a crash.
 """
 
 import json
@@ -25,10 +28,12 @@ from learnetcd.stepping.simulator.class_vote import ClassVote
 from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.platforms import replace_file
 from learnetcd.util.text import read_text
+from learnetcd_lectures.room import Room
 
 # The file extensions. Recordings are written by `class_recordings`.
 RECORD = ".json"
 RECORDING = ".recording"
+ROOM = ".room"
 
 CLOCK_ERROR_S = 1
 """Linux reports when a process started only to the second."""
@@ -62,7 +67,7 @@ class ClassRecord:
     page: str = ""
     """The address of the notes for a browser. It is secret, so the projector does not show it."""
     votes: dict[str, ClassVote] = field(default_factory=dict)
-    """The votes, keyed by the question's line number in the lecture."""
+    """The votes, keyed by the question's line number, or by `removed N` once it has no line."""
     line: int = 0
     """The line of the part that the class sees, by which it is found again in an edited text."""
     is_at_answer: bool = False
@@ -97,13 +102,35 @@ class ClassRecord:
         except psutil.Error:
             return False
 
+    def take_counts(self, room: Room) -> bool:
+        """Copy the counts of each question from the room, and return whether any has changed."""
+        has_changed = False
+        for key, number in self.question_numbers.items():
+            if key in self.votes and room.was_answered(number):
+                counts = list(room.counts_of(number))
+                has_changed |= counts != self.votes[key].counts
+                self.votes[key].counts = counts
+        return has_changed
+
+    def set_aside(self, key: str) -> None:
+        """Leave a question's votes only to `--results`, so that it gets a new vote."""
+        removed = f"removed {1 + sum(not other.isdecimal() for other in self.votes)}"
+        self.votes[removed] = self.votes.pop(key)
+        if key in self.question_numbers:
+            self.question_numbers[removed] = self.question_numbers.pop(key)
+        if any(self.votes[removed].counts):
+            self.version += 1
+
     def write(self) -> None:
         """Set `written` to the current time, and write the file atomically."""
         self.written = time.time()
         self.path.parent.mkdir(parents=True, exist_ok=True)
         temporary = self.path.with_name(f"{self.path.name}.{os.getpid()}")
         temporary.touch(mode=0o600)  # it contains the secret URL of the notes
-        temporary.write_text(f"{json.dumps(asdict(self), indent=1)}\n", "utf-8")
+        with temporary.open("w", encoding="utf-8") as file:
+            file.write(f"{json.dumps(asdict(self), indent=1)}\n")
+            file.flush()
+            os.fsync(file.fileno())
         replace_file(temporary, self.path)
 
     @staticmethod
@@ -117,6 +144,10 @@ class ClassRecord:
             arguments["votes"] = votes
             record = ClassRecord(**arguments)
             record.check()
+            room_file = path.with_suffix(ROOM)
+            if record.is_open and not record.is_running and room_file.exists():
+                with suppress(OSError, UserError):  # a corrupt room must not hide the record
+                    record.take_counts(Room(room_file))
             return record
         except OSError as error:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None

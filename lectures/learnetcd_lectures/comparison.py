@@ -8,9 +8,11 @@ The answers are read from the class records on this machine and from recordings,
 that the lecturer saved (`w`) or received from a colleague.
 """
 
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from itertools import pairwise
 from pathlib import Path
 from string import ascii_uppercase
 
@@ -20,7 +22,7 @@ from learnetcd.stepping.simulator.recording import HEADER, Recording
 from learnetcd.util.text import printable, read_text
 from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.class_record import RECORD, RECORDING, ClassRecord, record_paths
-from learnetcd_lectures.emphasis import plain_text
+from learnetcd_lectures.rewording import counted_options, wording
 
 OPTION_WIDTH = 40
 COLUMN = 14
@@ -46,9 +48,18 @@ def collect_votes(paths: Sequence[Path]) -> tuple[list[ClassVote], list[str]]:
     """The answered questions in these files, and an error for each file that cannot be read."""
     votes: list[ClassVote] = []
     errors: list[str] = []
-    for path in paths:
+    recorded: set[str] = set()
+    for path in sorted(paths, key=lambda path: path.suffix != RECORD):
         try:
-            votes += [vote for vote in read_votes(path) if sum(vote.counts)]
+            # A recording repeats the votes of its class's record, and may lack a correction.
+            is_record = path.suffix == RECORD
+            known = [_identity(vote) for vote in votes]
+            for vote in read_votes(path):
+                is_repeated = _identity(vote) in known or (vote.began in recorded and not is_record)
+                if sum(vote.counts) and not is_repeated:
+                    votes.append(vote)
+                if is_record:
+                    recorded.add(vote.began)
         except UserError as error:
             message = str(error)
             if str(path) not in message:
@@ -57,6 +68,10 @@ def collect_votes(paths: Sequence[Path]) -> tuple[list[ClassVote], list[str]]:
         except OSError as error:
             errors.append(f"{path} cannot be read: {error.strerror}.")
     return votes, errors
+
+
+def _identity(vote: ClassVote) -> object:
+    return vote.began, wording(vote.question, vote.options), vote.counts
 
 
 def read_votes(path: Path) -> Iterator[ClassVote]:
@@ -75,21 +90,35 @@ def comparison_lines(votes: Sequence[ClassVote]) -> Iterator[str]:
     """Yield each question and its options, with one column per class and the latest last."""
     classes = sorted({vote.began for vote in votes})  # a class is identified by its start time
     headings = "".join(format_start_time(began).rjust(COLUMN) for began in classes)
-    by_question: dict[tuple[str, ...], list[ClassVote]] = {}
+    by_question: dict[tuple[tuple[str, ...], int], list[ClassVote]] = {}
+    times_asked: Counter[object] = Counter()
     for vote in votes:
-        # Older records have Markdown's marks in their text.
-        wording = tuple(map(plain_text, (vote.question, *vote.options)))
-        by_question.setdefault(wording, []).append(vote)
-    for group in by_question.values():
-        yield printable(group[0].question)
+        words = wording(vote.question, vote.options)
+        times_asked[vote.began, words] += 1
+        by_question.setdefault((words, times_asked[vote.began, words]), []).append(vote)
+    for (_, time), group in by_question.items():
+        yield printable(group[0].question) + (f" (vote {time})" if time > 1 else "")
         yield " " * OPTION_WIDTH + headings
         yield from _option_lines(group, classes)
+        for vote in group:
+            yield from _correction_lines(vote)
         yield ""
+
+
+def _correction_lines(vote: ClassVote) -> Iterator[str]:
+    """Say what the lecturer has changed."""
+    start = format_start_time(vote.began)
+    for old, new in pairwise([*vote.earlier, vote]):
+        if (old.question, old.options) == (new.question, new.options):
+            yield f"  {start}: the lecturer corrected the counts {' '.join(map(str, old.counts))}."
+        else:
+            yield f"  {start}: the lecturer kept the votes that were cast on these words:"
+            yield from (f"    {line}" for line in (old.question, *counted_options(old)))
 
 
 def _option_lines(votes: list[ClassVote], classes: list[str]) -> Iterator[str]:
     """Yield a line for each option of one question."""
-    by_class = {vote.began: vote for vote in reversed(votes)}  # a class's first file wins
+    by_class = {vote.began: vote for vote in votes}
     right = next((vote.right for vote in votes if vote.right is not None), None)
     for index, option in enumerate(votes[0].options):
         symbol = "▸" if index == right else " "

@@ -35,10 +35,13 @@ Action = Literal[
     "why",
     "close",
     "return",
+    "keep",
+    "vote_again",
     PlayAction,
     CodeAction,
 ]
-"""What a key does. "advance" is like "next", but never closes a vote."""
+"""What a key does. "advance" is like "next", but never closes a vote. "keep" and "vote_again"
+resolve a `rewording`."""
 
 ACTIONS: dict[bytes, Action] = {action.encode(): action for action in get_args(Action)}
 

@@ -51,9 +51,20 @@ function drawSlide(id, slide) {
   shrinkToFit(box);
 }
 
+/** @param {import("./lecturer.js").Rewording} [rewording] */
+function drawRewording(rewording) {
+  find("rewording").hidden = !rewording;
+  if (!rewording) return;
+  find("reworded").textContent = rewording.title;
+  const lists = rewording.wordings.map((points) => element("ol", "", ...pointElements({ kind: "", points })));
+  find("wordings").replaceChildren(...lists);
+  find("keep").hidden = !rewording.can_keep;
+}
+
 /** @param {import("./lecturer.js").Screen} screen */
 function drawScreen(screen) {
   drawDetour(screen);
+  drawRewording(screen.rewording);
   outline = screen.outline ?? [];
   find("why").ariaPressed = String(Boolean(screen.why));
   find("code").ariaPressed = String(Boolean(screen.code));
@@ -140,6 +151,8 @@ for (const key of /** @type {const} */ ([
   "why",
   "code",
   "return",
+  "keep",
+  "vote_again",
 ])) {
   find(key).onclick = () => press(key);
 }

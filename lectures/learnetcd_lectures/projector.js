@@ -21,6 +21,7 @@ let result;
 let isOpen = false;
 let isPlaying = false;
 let answers = 0;
+let typedCounts = "";
 const qrCodes = [...document.images];
 
 const { stage, show } = clickableStage(find("stage"), () => {
@@ -95,10 +96,12 @@ function drawQuestion({ text, options }, result) {
     return row;
   });
   find("options").replaceChildren(...rows);
-  find("why").textContent = result?.why.trim() ?? "";
+  find("why").textContent = result?.why.trim() ?? screen.edit ?? "";
   find("poll").hidden = Boolean(result) || (!isOpen && !total);
   find("answers").hidden = !total && !screen.qr_code;
-  find("answers").textContent = `${total} answer${total === 1 ? "" : "s"}`;
+  const inWords = `${total} answer${total === 1 ? "" : "s"}`;
+  // The class has seen these hands, and the lecturer must be able to spot a typing error.
+  find("answers").textContent = screen.has_typed_counts ? `${inWords}: ${typedCounts}` : inWords;
   find("advice").textContent = !isOpen
     ? "Voting is closed"
     : screen.qr_code
@@ -132,6 +135,7 @@ const handlers = {
   /** @param {{counts: number[]}} data */
   lecturer({ counts }) {
     answers = counts.reduce((sum, count) => sum + count, 0);
+    typedCounts = counts.join(", ");
     draw();
   },
 };

@@ -13,10 +13,12 @@ always shows the facts, but it withholds these comments:
     the mark on an outdated leader                      while the class votes
     a crashed member's vote, and delivered messages     while the class votes
     on a board, the violation of an earlier step        always
+    the comments in the code                            until the next vote has closed
     the scene's title                                   always
 
 They are removed from the data, so the projector, the phones and the terminal all agree. Some
-questions hide the whole picture (`QuestionPart.hides_picture`).
+questions hide the whole picture (`QuestionPart.hides_picture`). During a vote on an edit, that edit
+takes the place of the caption.
 """
 
 from dataclasses import dataclass, replace
@@ -41,6 +43,8 @@ from learnetcd.view_model.model.board import (
     Tone,
 )
 from learnetcd.view_model.model.sentence import Sentence
+from learnetcd.views.pages.code import without_comments
+from learnetcd.views.pages.page import Block, Code, Heading, Page
 from learnetcd_lectures.evidence import with_evidence
 
 METER_KINDS = frozenset({"votes", "commit", "read"})
@@ -67,6 +71,25 @@ class Spoilers:
     """Whether to hide the caption after a vote too, where it would seem to explain the answer."""
     unsynced_commits: bool = False
     """Whether a committed entry is drawn as such, even if it is only in memory."""
+    edit: str = ""
+    """The edit that the class is voting on, in words."""
+
+    def remove_from_code(self, page: Page) -> Page:
+        """A comment or a docstring says what a line is for, and so what fails without it."""
+        if not (self.warnings or self.unsynced_commits):
+            return page
+        blocks: list[Block] = []
+        for block in without_comments(page).blocks:
+            if isinstance(block, Code):
+                lines = (
+                    replace(one, text=one.text.partition("  # ")[0]) for one in block.code.lines
+                )
+                blocks.append(
+                    Code(replace(block.code, lines=tuple(lines), summary="", whole_lines=()))
+                )
+            elif isinstance(block, Heading):
+                blocks.append(block)
+        return replace(page, blocks=blocks, folded=[], full=None)
 
     def remove_from_view(self, view: StageView) -> StageView:
         """The same view without the spoilers."""
@@ -79,13 +102,14 @@ class Spoilers:
     def remove_from_beat(self, beat: Beat) -> Beat:
         """The same beat without the spoilers."""
         if self.is_voting:
-            beat = replace(beat, caption="", why="", citation="", subjects=(), verdicts=None)
+            beat = replace(beat, caption=self.edit, why="", citation="", subjects=(), verdicts=None)
         elif self.caption:
             beat = replace(beat, caption="", subjects=())
         if self.earlier_violations and beat.board and beat.before.violation == beat.after.violation:
             beat = map_frames(beat, lambda frame: replace(frame, violation=""))
         beat = map_frames(beat, self._remove_from_frame)
-        if self.unsynced_commits and not beat.board:  # a caption's words have their tiles' colors
+        has_other_tiles = self.unsynced_commits or self.conflicts
+        if has_other_tiles and not beat.board:  # a caption's words have their tiles' colors
             beat = replace(beat, caption=colored(Sentence(beat.caption), element_looks(beat.after)))
         return replace(
             beat,

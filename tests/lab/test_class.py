@@ -27,6 +27,7 @@ from tests.lab.running_lecture import running_lecture
 from tests.lab.test_lab import save_screenshot
 from tests.lab.test_stage import SMALLEST_TEXT
 from tests.lectures.helpers import SHORT, start_presentation
+from tests.lectures.test_votes import TEXT, answered_prediction, give
 from tests.support.waiting import TIMEOUT_S, wait_until
 
 QUESTION = Question("Who stands <i>first</i>?", ("S1", "S2 & its timer", "S3"))
@@ -248,7 +249,7 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     page.keyboard.type("4 19\n")  # too few counts, which the next attempt replaces
     page.keyboard.type("4 19 2\n\n ")
     expect(page.locator(".detour")).to_contain_text("The vote is open")
-    expect(projector.locator("#answers")).to_have_text("25 answers")
+    expect(projector.locator("#answers")).to_contain_text("25 answers: ")
 
     page.locator('#now [data-target="member 2"]').click()
     save_screenshot(page, "detour menu")
@@ -305,7 +306,7 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     expect(phone.locator("#card")).to_contain_text("Voting has closed")  # by the typed counts
     expect(phone.locator("#card button")).to_have_count(0)
     expect(projector.locator("#answers")).to_be_visible()
-    expect(projector.locator("#answers")).to_have_text("25 answers")
+    expect(projector.locator("#answers")).to_contain_text("25 answers: ")
     expect(projector.locator(".candidate .name")).to_have_text("S2")
     expect(page.locator("#now [data-target]:focus")).to_have_count(0)
     page.keyboard.type("1 2 3\n.")  # some clickers send a period
@@ -482,7 +483,7 @@ def test_stepping_back_keeps_a_phones_vote_and_removes_its_question(
     expect(page.locator("#answers")).to_have_text("2 answers")
     save_screenshot(page, "projector question again")
     lecture.call_later(lecture.execute, PageCommand("counts", words="4 19 2"))
-    expect(page.locator("#answers")).to_have_text("25 answers")
+    expect(page.locator("#answers")).to_contain_text("25 answers: ")
     expect(page.locator("#poll img")).to_be_hidden()
     expect(other.locator("#card")).to_contain_text("Voting has closed. You chose B.")
     lecture.call_later(lecture.execute, PageCommand("counts", words="0 0 0"))
@@ -529,6 +530,55 @@ def test_the_presenter_page_jumps_to_a_card(
         page.get_by_role("button", name="Go to…").click()
         page.get_by_role("button", name="The follower's rules").click()
         expect(page.locator("#now .slide strong")).to_have_text(["conflict", "commit index"])
+
+
+SPILLED = """() => {
+  const box = document.querySelector("#now").getBoundingClientRect();
+  const parts = document.querySelectorAll("#now :is(.disc, .tile, .part, .meter, .sentence > p)");
+  const isOutside = part => {
+    const { width, left, right, top, bottom } = part.getBoundingClientRect();
+    const excess = [box.left - left, right - box.right, box.top - top, bottom - box.bottom];
+    return width && Math.max(...excess) > 1;
+  };
+  const isCovered = !document.querySelector("#now .slide").hidden;
+  return isCovered ? [] : [...parts].filter(isOutside).map(part => part.textContent);
+}"""
+
+
+@pytest.mark.parametrize(
+    ("name", "width"), [("two-leaders", 320), ("election", 390), ("etcd-bugs", 360), ("locks", 430)]
+)
+def test_a_phone_shows_the_presenter_every_picture(name, width, phones, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    phone, presentation = phones[0], start_presentation(name)
+    presenter = Presenter(presentation)
+    phone.set_viewport_size({"width": width, "height": 740})
+    with serve_room(presentation.room, port=0) as address:
+        presenter.publish()
+        phone.goto(lecturers_address(presentation.room, address))
+        for step in range(2, len(presentation.parts) + 1):
+            presenter.act("next")
+            expect(phone.locator("#position")).to_have_text(f"{step} of {len(presentation.parts)}")
+            phone.evaluate(LAID_OUT)
+            assert phone.evaluate(SPILLED) == [], step
+            assert phone.evaluate("document.documentElement.scrollWidth") <= width
+            expect(phone.locator("#next")).to_be_in_viewport(ratio=1)
+    assert PAGE_ERRORS == []
+
+
+@pytest.mark.parametrize(("choice", "answers"), [("Keep the votes", 2), ("Vote again", 0)])
+def test_the_presenter_page_shows_both_wordings(choice, answers, phones, tmp_path, monkeypatch):
+    monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
+    answered_prediction()
+    presenter = give(TEXT.replace("with all votes", "with <no> votes"))
+    phone, room = phones[0], presenter.presentation.room
+    room.on_key = presenter.act
+    with serve_room(room, port=0) as address:
+        phone.goto(lecturers_address(room, address))
+        expect(phone.locator("#wordings > ol")).to_contain_text(["all votes (1)", "<no> votes"])
+        phone.get_by_role("button", name=choice).click()
+        expect(phone.locator("#answers")).to_have_text(f"{answers} answers")
+        expect(phone.locator("#options")).to_contain_text("with <no> votes")
 
 
 LONG_LINES = "- words that take up two lines of the panel beside the picture\n" * 8

@@ -13,17 +13,23 @@ from learnetcd.util.edits import released_texts
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.class_recordings import save_recordings
+from learnetcd_lectures.command import export_slides
 from learnetcd_lectures.edits.edit import Edit
 from learnetcd_lectures.edits.edited_run import EditedRun
 from learnetcd_lectures.lecture import InvalidLectureError, parse
-from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, Presenter
+from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, NO_CODE_NOTICE, Presenter
 from learnetcd_lectures.page_commands import PageCommand
-from learnetcd_lectures.parts import ActionPart, AnswerPart, FilmPart
+from learnetcd_lectures.parts import ActionPart, AnswerPart, FilmPart, QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.room import Room
 from learnetcd_lectures.slides.deck import draw_slides
-from tests.lectures.helpers import published_script, terminal_after
+from tests.lectures.helpers import (
+    published_script,
+    rehearsed_lecture,
+    start_presentation,
+    terminal_after,
+)
 
 TEXT = """\
 title: Mine
@@ -84,6 +90,11 @@ def test_the_class_can_vote_on_the_card_before_any_step():
         ("card: The end", "show: BecameLeader", "cannot go past `the end`"),
         ("`and up_to_date`", "and up_to_date", "expected a line such as"),
         ("card: No comparison\n", "", "needs a card"),
+        ("in raft.py", "in raft.py:tick", "is not at tick in raft.py"),
+        ("`and up_to_date`", "`up_to_date`", "line 6: .* more than once"),
+        ("`and up_to_date`", "`and up_to_dat e`", "has no `and up_to_dat e`"),
+        ("`and up_to_date`", "`can_vote and up_to_date`", "not valid Python"),
+        ("up_to_date` in raft.py", "gone` in rafts.py", "Did you mean 'raft.py'"),
     ],
 )
 def test_a_mistake_is_reported_before_the_class(old, new, message):
@@ -99,12 +110,7 @@ def test_a_mistake_is_reported_before_the_class(old, new, message):
         ("! safe", "! violated: election safety", "line 17: expected ! violated: election"),
         ("VoteGranted S2", "2 VoteGranted", r"(?s)line 14: .*VoteGranted +S2 .*x=1 is lost"),
         ("violates election safety", "ElectionStarted", "original code.* does lead to 'a lost"),
-        ("in raft.py", "in raft.py:tick", "is not at tick in raft.py"),
         ("delete: `and up_to_date`", "replace: `and up_to_date` with `and oops`", "exception"),
-        ("`and up_to_date`", "`up_to_date`", "line 6: .* more than once"),
-        ("`and up_to_date`", "`and up_to_dat e`", "has no `and up_to_dat e`"),
-        ("`and up_to_date`", "`can_vote and up_to_date`", "not valid Python"),
-        ("up_to_date` in raft.py", "gone` in rafts.py", "Did you mean 'raft.py'"),
         ("and up_to_date", "can_vote and", "does not fail .* Try `scenario: two-candidates`"),
     ],
 )
@@ -125,7 +131,8 @@ def test_an_edit_follows_its_code_into_another_file():
 
 def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
     removed = (
-        "card: No expiry\ndelete: `self.removed_since()` in v3/member.py\nscenario: lease-expiry\n"
+        "card: No expiry\ndelete: `self.next_snapshot = None` in v3/member.py\n"
+        "scenario: lease-expiry\n"
         'show: RequestCompleted\n" The lease is granted.\nask: And now?\n- it stays\n'
         "- it ends: KeyChanged\nshow: the end\ncard: No comparison"
     )
@@ -141,7 +148,7 @@ def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
         if presenter.presentation.is_voting:
             assert room.vote("ann", room.number, 1) == ""
     assert "The lease is granted." in points
-    assert any("line 6: v3/member.py has no `self.removed_since()`" in note for note in notes)
+    assert any("line 6: v3/member.py has no `self.next_snapshot = None`" in note for note in notes)
     assert [(sum(one.counts), one.right) for one in record.votes.values()] == [(1, None), (1, 2)]
     assert any("The lease is granted." in slide.svg for slide in draw_slides(lecture, Path()))
 
@@ -178,7 +185,8 @@ def test_the_pages_get_the_film_both_ways_and_then_the_cluster_again():
         lecture = presenter.presentation
         (beat,) = published_script(lecture)["beats"]
         assert beat["last"] == lecture.film.beats[-1].last
-        assert bool(beat["caption"]) == (lecture.position != QUESTION)
+        assert beat["caption"]
+        assert ("we delete “and up_to_date”" in beat["caption"]) == (lecture.position == QUESTION)
         assert bool(beat["after"]["violation"]) == (lecture.position >= LOSS)
     presenter.act("back")
     assert "and up_to_date" in json.loads(lecture.room.public_events[-1])["card"][-1]
@@ -311,3 +319,84 @@ def test_a_bug_of_etcd_ends_with_its_history():
     card, _, history = lecture.parts
     assert "+             self.apply_committed()" in card.image.description
     assert history.points == ETCD_BUGS["etcd-14370"].history
+
+
+def test_slides_that_lack_a_run_are_an_error(tmp_path):
+    (tmp_path / "mine.txt").write_text(TEXT.replace("VoteGranted S2", "2 VoteGranted"))
+    with pytest.raises(UserError, match="lack an edit's run"):
+        export_slides(str(tmp_path / "mine.txt"), str(tmp_path / "slides"))
+
+
+def test_a_question_that_fills_the_screen_still_has_its_edit():
+    lecture = rehearsed('show: MemberRestarted\n" S3 is back without x=1.\n')
+    record = ClassRecord.new("mine", lecture.lecture.text, Path())
+    record.place = CARD + 1
+    presenter = Presenter(Presentation(lecture, record, Room(), Controller(Session.open())))
+    presenter.publish()
+    assert "and up_to_date" in presenter.presentation.room.screen["edit"]
+
+
+def board_of_etcd_bugs(step: int):
+    return rehearsed_lecture("etcd-bugs").parts[step - 1].beats[-1].board
+
+
+def cells(board, parts):
+    return {part.text: board.columns[part.last] for part in parts}
+
+
+def test_the_watch_that_misses_a_delete_starts_at_its_revision():
+    board = board_of_etcd_bugs(13)
+    assert "--rev=3" in board.rows[-1].card.lines[0].text
+    (bar,) = (line for line in board.lines if line.is_cursor)
+    (cross,) = board.markers
+    assert [board.columns[at] for at in (bar.first, bar.last, cross.column)] == ["3"] * 3
+    assert cells(board, [one for one in board.tiles if one.style == "dashed"])["deleted"] == "3"
+
+
+def test_the_watch_at_a_lagging_member_moves_back_and_gets_both_revisions_again():
+    board = board_of_etcd_bugs(19)
+    tiles = {tile.id: board.columns[tile.last] for tile in board.tiles}
+    assert [(tiles[arrow.source], tiles[arrow.target]) for arrow in board.arrows] == [("4", "2")]
+    assert cells(board, board.tiles)["at 1"] == "1"
+    assert not any(line.is_cursor for line in board.lines)
+    board = board_of_etcd_bugs(20)
+    tiles = {tile.id: board.columns[tile.last] for tile in board.tiles}
+    assert sorted(tiles[arrow.source] for arrow in board.arrows) == ["2", "3"]
+
+
+@pytest.mark.parametrize("name", ["etcd-bugs", "election", "wal"])
+def test_code_is_never_empty_has_no_comment_before_a_vote_and_stops_at_a_crash(name):
+    presenter = Presenter(start_presentation(name))
+    lecture = presenter.presentation
+    shown = 0
+    for position, part in enumerate(lecture.parts):
+        if not isinstance(part, FilmPart):
+            continue
+        presenter.execute(PageCommand("go_to", str(position + 1)))
+        presenter.act("code")
+        blocks = lecture.room.screen["code"]["blocks"]
+        lines = [line for one in blocks if one["kind"] == "code" for line in one["code"]["lines"]]
+        shown += 1
+        assert lines
+        if isinstance(lecture.parts[position + 1], QuestionPart):
+            assert {block["kind"] for block in blocks} == {"code"}
+            assert not any("# " in line["text"] for line in lines)
+        assert not any("Cancelled" in line.get("value", "") for line in lines)
+        if "power" in part.caption:
+            assert not any(line.get("ran") for line in lines)
+    assert shown
+
+
+def test_a_step_without_code_keeps_its_picture():
+    presenter = Presenter(start_presentation("election"))
+    lecture = presenter.presentation
+    lecture.go_to(
+        next(
+            at
+            for at, part in enumerate(lecture.parts)
+            if "A network partition" in getattr(part, "caption", "")
+        )
+    )
+    presenter.act("code")
+    assert "code" not in lecture.room.screen
+    assert lecture.room.screen["notice"] == NO_CODE_NOTICE

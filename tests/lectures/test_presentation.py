@@ -70,11 +70,8 @@ def test_classes_are_compared_question_by_question_and_no_record_has_a_name(
     assert "19   76%      17   89%" in table
     assert len(list(record_paths("election"))) == 2
     votes = json.loads(next(record_paths()).read_text("utf-8"))["votes"]
-    assert all(
-        set(vote)
-        == {"question", "options", "counts", "right", "why", "asked_at", "answered_at", "began"}
-        for vote in votes.values()
-    )
+    fields = {"question", "options", "counts", "right", "why", "asked_at", "answered_at", "began"}
+    assert [set(vote) for vote in votes.values()] == [fields | {"earlier"}]
 
 
 def test_phones_get_each_card_once_and_lose_it_when_the_lecture_goes_back():

@@ -64,7 +64,10 @@ def test_the_stage_hides_annotations_during_a_vote(name: str):
         assert script["title"].startswith(title)
         if isinstance(lecture.part, QuestionPart):
             assert lecture.room.is_open
-            assert comments(script) == set(), lecture.part.text
+            assert comments(script) - {"caption"} == set(), lecture.part.text
+            cards = [one for one in lecture.parts[: lecture.position] if isinstance(one, Card)]
+            edit = cards[-1].edit.summary if lecture.part.is_about_edit else ""
+            assert script["beats"][-1]["caption"] == edit
             assert WAIT in [
                 line.text[7:]
                 for line in note_lines(lecture.rehearsed, lecture.record, 80, lambda: 0)

@@ -2,23 +2,24 @@
 
 import json
 import random
+import re
 from pathlib import Path
 
 import pytest
 
-from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.class_record import RECORDING, ClassRecord, record_paths
-from learnetcd_lectures.command import open_room, save_class
+from learnetcd_lectures.command import open_room, print_comparison, save_class
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.lecturer import presenter as presenter_module
 from learnetcd_lectures.lecturer.presenter import Presenter
-from learnetcd_lectures.lecturer.resuming import class_to_resume, resume_notice
+from learnetcd_lectures.lecturer.resuming import class_to_resume, removal_notice
 from learnetcd_lectures.page_commands import PageCommand
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import rehearse
+from tests.lectures.helpers import terminal_after
 
 TEXT = """\
 title: Mine
@@ -123,11 +124,12 @@ def test_a_corrected_lecture_continues_with_its_votes_and_its_pages():
         "- no", "- not yet", 1
     )
     after = give(corrected)
+    after.act("keep")
     assert after.presentation.part.text == "When does S2 lead?"
     assert after.presentation.room.secret == before.presentation.room.secret
     vote(after, ann=0)
-    assert recorded(after) == [[1, 1], [1, 0]]
-    assert list(after.presentation.record.votes) == ["10", "removed 1"]
+    assert recorded(after) == [[1, 0], [1, 1]]
+    assert list(after.presentation.record.votes) == ["5", "10"]
 
 
 def test_a_question_keeps_its_votes_through_two_edits_even_if_it_is_moved():
@@ -219,22 +221,105 @@ def test_votes_are_final_once_the_class_may_have_seen_the_outcome(way, is_restar
     presenter = give() if is_restarted else presenter
     assert presenter.presentation.is_voting
     assert presenter.presentation.room.vote("ann", 2, 0)
-    with pytest.raises(UserError, match="final"):
-        presenter.enter_counts("2 0")
     presenter.act("why")
     assert "final" in presenter.controller.notice
     assert recorded(presenter)[1] == [0, 2]
 
 
-def test_hands_can_be_typed_late_but_only_once():
+def results(capsys) -> str:
+    capsys.readouterr()
+    print_comparison([])
+    return capsys.readouterr().out
+
+
+@pytest.mark.parametrize("typed_after", [0, 1, 2])
+@pytest.mark.parametrize("corrected_after", [0, 1, 2])
+def test_typed_counts_can_be_corrected_at_any_time(typed_after, corrected_after, capsys):
+    presenter = give(
+        TEXT.replace("ask: Ready?\n- yes\n- no\ncard: The", "card: 1\ncard: 2\ncard: The")
+    )
+    next_question(presenter)
+    next_question(presenter)
+    for presses, counts in (typed_after, "5 71"), (corrected_after, "5 7"):
+        for _ in range(presses):
+            presenter.act("next")
+        presenter.execute(PageCommand("counts", words=counts))
+        assert presenter.presentation.room.screen["option_count"] == 2
+    assert recorded(presenter)[1] == [5, 7]
+    assert "the lecturer corrected the counts 5 71" in results(capsys)
+    save_class(presenter.presentation.rehearsed, presenter.presentation.record)
+    if typed_after + corrected_after >= 2:  # the answer has been shown
+        (recording,) = map(Recording.read, record_paths("mine", RECORDING))
+        assert [vote.counts for vote in recording.class_votes[1].earlier] == [[5, 71]]
+
+
+def test_corrected_counts_replace_the_result_that_the_class_sees():
+    presenter = answered_prediction()
+    presenter.enter_counts("5 7")
+    assert json.loads(presenter.presentation.room.public_events[-1])["result"]["counts"] == [5, 7]
+
+
+@pytest.mark.parametrize("is_reworded", [False, True])
+def test_a_confirmed_vote_survives_a_kill_before_the_next_poll(is_reworded, capsys):
+    before = give()
+    next_question(before)
+    vote(before, ann=1, ben=1)
+    if is_reworded:
+        give(TEXT.replace("- no", "- not yet", 1)).act("vote_again")
+    assert re.search(r"B  no +2 +100%", results(capsys))
+
+
+def test_results_have_every_vote_on_words_that_were_changed_and_changed_back(capsys):
     presenter = give()
     next_question(presenter)
-    next_question(presenter)
-    presenter.act("next")
-    presenter.enter_counts("4 19")
-    with pytest.raises(UserError, match="final"):
-        presenter.enter_counts("23 0")
-    assert recorded(presenter)[1] == [4, 19]
+    vote(presenter, ann=0)
+    presenter = give(TEXT.replace("- no", "- not yet", 1))
+    presenter.act("vote_again")
+    vote(presenter, ann=1, ben=1)
+    presenter = give()
+    presenter.act("vote_again")
+    vote(presenter, ann=0, ben=0, cy=0)
+    found = re.findall(r"(\w+) +(\d) +100%", results(capsys))
+    assert sorted(found) == [("yes", "1"), ("yes", "3"), ("yet", "2")]
+
+
+@pytest.mark.parametrize("steps_back", [0, 1, 2])
+def test_no_vote_is_shown_under_other_words_until_the_lecturer_has_chosen(steps_back, capsys):
+    before = answered_prediction()
+    for _ in range(steps_back):
+        before.act("back")
+    seen = len(before.presentation.room.public_events)
+    text = TEXT.replace("with all votes", "with no votes")
+    for _ in range(2):  # the choice outlasts another kill
+        after = give(text)
+        after.act("next")
+        after.execute(PageCommand("go_to", "1"))
+        room = after.presentation.room
+        assert after.presentation.position == before.presentation.position
+        assert "with no votes" not in "".join(room.public_events[seen:]) + results(capsys)
+        assert room.vote("cy", room.number, 0)
+        old, new = room.screen["rewording"]["wordings"]
+        assert (old[-1], new[-1]) == ("B  with all votes (1)", "B  with no votes")
+
+
+@pytest.mark.parametrize(("key", "counts"), [("k", (1, 1)), ("a", (0, 0))])
+def test_the_terminal_offers_the_same_choice(key, counts):
+    answered_prediction()
+    lecture = give(TEXT.replace("with all votes", "with no votes")).presentation
+    screen = terminal_after(lecture, "right")
+    for words in "with all votes (1)", "with no votes", "keep the votes", "vote again":
+        assert words in screen, screen
+    assert "with all votes" not in terminal_after(lecture, key)
+    assert lecture.room.counts() == counts
+
+
+def test_the_votes_on_a_deleted_question_are_announced(capsys):
+    before = give()
+    next_question(before)
+    vote(before, ann=0)
+    lecture = give(TEXT.replace("ask: Ready?\n- yes\n- no\n", "")).presentation
+    assert "--results" in removal_notice(lecture.record)
+    assert re.search(r"A  yes +1 +100%", results(capsys))
 
 
 @pytest.mark.parametrize(
@@ -246,9 +331,9 @@ def test_a_killed_class_votes_again_on_a_rewritten_question(old, new, steps_back
     for _ in range(steps_back):
         before.act("back")
     after = give(TEXT.replace(old, new))
+    after.act("vote_again")
     lecture = after.presentation
     assert new in " ".join([lecture.part.text, *lecture.part.question.options])
-    assert "--results" in resume_notice(lecture.record)
     vote(after, ann=0)
     assert sorted(recorded(after)) == [[0, 0], [1, 0], [1, 1]]
 
@@ -261,7 +346,9 @@ def test_a_rewritten_quiz_is_asked_again(presses):
     for _ in range(presses):
         before.act("next")
     before.poll()
-    assert give(TEXT.replace("- no", "- not yet", 1)).presentation.is_voting
+    after = give(TEXT.replace("- no", "- not yet", 1))
+    after.act("vote_again")
+    assert after.presentation.is_voting
 
 
 def test_nobody_can_vote_on_an_outcome_that_the_lecturer_jumped_to():
@@ -278,18 +365,21 @@ def test_nobody_can_vote_on_an_outcome_that_the_lecturer_jumped_to():
 @pytest.mark.parametrize(
     ("old", "new"), [("all votes", "all vote"), ("When does", "When dose"), ("with S1", "With S1")]
 )
-def test_a_typo_is_corrected_without_losing_votes_or_the_place(old, new):
+def test_a_typo_is_corrected_without_losing_votes_or_the_place(old, new, capsys):
     before = answered_prediction()
     assert recorded_in_files(before) == [[1, 1]]
     after = give(TEXT.replace(old, new))
+    after.act("keep")
     lecture = after.presentation
     assert lecture.position == before.presentation.position
     assert (lecture.room.counts(), lecture.room.votes["ann"][lecture.room.number]) == ((1, 1), 1)
     assert new in " ".join([lecture.room.question.text, *lecture.room.question.options])
     assert recorded_in_files(after) == [[1, 1]]
+    now, then = results(capsys).split("the lecturer kept the votes")
+    assert (new in now, old in then) == (True, True)
 
 
-@pytest.mark.parametrize("options", ["- S2\n- S1", "- S1\n- S2\n- S3", "- S1\n- nobody"])
+@pytest.mark.parametrize("options", ["- S2\n- S1", "- S1\n- S2\n- S3", "- S2\n- nobody"])
 def test_votes_are_not_counted_for_other_options_and_stay_in_their_recording(options):
     text = "title: Mine\nscene: first-leader\nask: Who?\n{}\nask: Tea?\n- yes\n- no\ncard: End"
     before = give(text.format("- S1\n- S2"))
@@ -299,5 +389,8 @@ def test_votes_are_not_counted_for_other_options_and_stay_in_their_recording(opt
     before.act("next")
     recorded_in_files(before)
     after = give(text.format(options))
-    assert "3" not in after.presentation.record.votes
+    after.act("keep")
+    assert not after.presentation.room.screen["rewording"]["can_keep"]
+    after.act("vote_again")
+    assert after.presentation.room.counts() in [(0, 0), (0, 0, 0)]
     assert [1, 0] in recorded_in_files(after)

@@ -9,7 +9,7 @@ expected at that step, and classes can be compared. Only counts are stored, neve
 
 import json
 from collections.abc import Iterable, Iterator
-from dataclasses import asdict, dataclass, fields
+from dataclasses import asdict, dataclass, field, fields, replace
 from string import ascii_uppercase
 from typing import Any
 
@@ -38,10 +38,17 @@ class ClassVote:
     """The step at which it saw the answer."""
     began: str = ""
     """The date and time when the class began, which is the same in all its votes."""
+    earlier: list[ClassVote] = field(default_factory=list)
+    """The vote before each time that the lecturer corrected its counts or its words."""
+
+    def note_correction(self) -> None:
+        """Keep the present words and counts, which the lecturer is about to change."""
+        self.earlier.append(replace(self, earlier=[]))
 
     def line(self) -> str:
         """Format the vote as a line of a recording. This is the inverse of `parse`."""
-        return f"{KEYWORD} {json.dumps(asdict(self), ensure_ascii=False)}"
+        stored = {name: value for name, value in asdict(self).items() if value != []}
+        return f"{KEYWORD} {json.dumps(stored, ensure_ascii=False)}"
 
     @staticmethod
     def parse(line: str) -> ClassVote:
@@ -55,13 +62,14 @@ class ClassVote:
     @staticmethod
     def from_dict(data: dict[str, Any]) -> ClassVote:
         """Build a vote from stored fields, ignoring any added by later versions."""
-        known = {field.name: data[field.name] for field in fields(ClassVote) if field.name in data}
+        known = {one.name: data[one.name] for one in fields(ClassVote) if one.name in data}
         vote = ClassVote(**known)
         vote.question = printable(vote.question)
         vote.why = printable(vote.why)
         vote.began = printable(vote.began)
         vote.options = [printable(option) for option in vote.options]
         vote.counts = [int(count) for count in vote.counts]
+        vote.earlier = [ClassVote.from_dict(earlier) for earlier in known.get("earlier", ())]
         vote._validate()
         return vote
 

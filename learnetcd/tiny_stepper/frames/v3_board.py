@@ -21,6 +21,7 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.frames.v3_clients import (
     Cursor,
     Exchange,
+    Replica,
     change_label,
     compare_label,
     conditions_of,
@@ -36,7 +37,7 @@ from learnetcd.tiny_stepper.frames.v3_labels import (
 )
 from learnetcd.util.text import count
 from learnetcd.view_model.facts.boards import Axis, build_board
-from learnetcd.view_model.labels import Label, value_label
+from learnetcd.view_model.labels import Label, option, value_label
 from learnetcd.view_model.model.board import (
     MAX_NOTES,
     REVISION_AXIS,
@@ -56,6 +57,7 @@ from learnetcd.view_model.model.board import (
 )
 
 MAX_REVISIONS = 7
+MAX_FUTURE = 2
 MAX_KEYS = 4
 MAX_LEASES = 2
 
@@ -68,18 +70,22 @@ def draw_store(
     left_ms: Mapping[int, int] | None = None,
     uncompacted: Keyspace | None = None,
     owner: str = "The",
+    replicas: Sequence[Replica] = (),
 ) -> Board:
     """Draw a store, with a card for each exchange and a bar for each cursor.
 
     `left_ms` has the time of each lease whose clock is running. With `uncompacted`, a copy from
     before the latest compaction, the versions that it has dropped stay visible as outlines.
     """
-    first = 1 if any(cursor.revision < 2 for cursor in cursors) else min(2, store.revision)
+    reached = [one.revision for one in cursors] + [one.revision for one in replicas]
+    first = max(1, min(2, store.revision, *reached))
     # A wrong store may hold a version from beyond its own revision.
     last = max([store.revision, *(version.revision for version in store.history)])
     axis = Axis(first, last)
     if last - first >= MAX_REVISIONS:
         axis = Axis(last - MAX_REVISIONS + 2, last, is_cut=True)
+    ahead = [cursor.start - last for cursor in cursors if _has_moved_back(cursor)]
+    axis = axis._replace(future=min(max([0, *ahead]), MAX_FUTURE))
     now = axis.column(store.revision)
     parts: list[Part] = [ColumnBand("now", now, now, "tinted")]
     if store.compacted > 1 and axis.column(store.compacted) > 0:
@@ -87,12 +93,14 @@ def draw_store(
             ColumnBand("gone", 0, axis.column(store.compacted - 1), "hatched", "compacted")
         )
     dropped = set(uncompacted.history) - set(store.history) if uncompacted else set()
-    dropped = {version for version in dropped if version.revision < store.compacted}
+    dropped = {version for version in dropped if version.revision <= store.compacted}
     history = sorted(
         [*dropped, *store.history], key=lambda version: (version.revision, version.key)
     )
     requested = {_key_of(exchange.request) for exchange in exchanges}
     parts += _keys(history, dropped, axis, requested)
+    for replica in replicas:
+        parts += _replica(replica, axis)
     for number, exchange in enumerate(exchanges):
         parts += _client(f"client {number}", exchange, store)
     for number, cursor in enumerate(cursors):
@@ -154,6 +162,14 @@ def _key(versions: Sequence[Version], dropped: set[Version], axis: Axis) -> Iter
                 yield Line(f"life of {id_}", row, column, end)
 
 
+def _replica(replica: Replica, axis: Axis) -> Iterator[Part]:
+    """A bar up to the revision that a member has reached."""
+    row = f"store of {replica.name}"
+    yield BoardRow(row, f"{replica.name}, cut off" if replica.is_cut_off else replica.name)
+    last = axis.column(replica.revision)
+    yield Tile(f"{row} at {replica.revision}", row, 0, last, f"at {replica.revision}", "plain")
+
+
 def _client(row: str, exchange: Exchange, store: Keyspace) -> Iterator[Part]:
     """A request, with the version that it has read, or with what its conditions have met."""
     request, response = exchange.request, exchange.response
@@ -196,6 +212,11 @@ def _watcher(
     compacted: int,
 ) -> Iterator[Part]:
     """A bar up to a watcher's position, and each change that it lacks: a cross if that is gone."""
+    start = option(f"rev={cursor.start}" if cursor.start else "", " --{}")
+    command = Text(Label("watch ", keys_name(cursor.keys), start), style="code")
+    if _has_moved_back(cursor):
+        yield from _moved_watcher(row, cursor, command, axis)
+        return
     is_overtaken = cursor.revision + 1 < compacted
     problem = cursor.problem or ("overtaken by a compaction" if is_overtaken else "")
     status = Text(problem, "bad") if problem else Text(f"up to revision {cursor.revision}")
@@ -216,12 +237,48 @@ def _watcher(
                 yield Marker(f"{row} lacks {column}", row, column, "dot")
         if len(notes) > MAX_NOTES:
             notes[MAX_NOTES - 1 :] = [Text(f"and {len(notes) - MAX_NOTES + 1} more", "bad")]
-    lines = Text(Label("watch ", keys_name(cursor.keys)), style="code"), status
-    yield BoardRow(row, cursor.name, Card(lines), notes=tuple(notes))
+    if skipped := _skipped(cursor, dropped):
+        status = Text(Label("missed ", change_label(skipped[-1])), "bad")
+        for column in sorted({axis.column(version.revision) for version in skipped}):
+            yield Marker(f"{row} lacks {column}", row, column, "cross", tone="bad")
+    sent = [*cursor.with_latest, cursor.latest] if cursor.latest and not problem else []
+    if early := [str(version.revision) for version in sent if version.revision < cursor.start]:
+        status = Text(f"got {', '.join(early)}: before its start", "bad")
+    yield BoardRow(row, cursor.name, Card((command, status)), notes=tuple(notes))
     column = axis.column(cursor.revision)
-    yield Line(f"{row} cursor", row, -1, column, "bad" if problem else "active", is_cursor=True)
-    if cursor.latest and not problem:
-        yield BoardArrow(f"{row} event", _tile_id(cursor.latest.key, cursor.latest.revision), row)
+    if not early:
+        first = axis.column(cursor.start) if axis.first < cursor.start <= cursor.revision else -1
+        yield Line(
+            f"{row} cursor", row, first, column, "bad" if problem else "active", is_cursor=True
+        )
+    for number, version in enumerate(reversed(sent)):
+        id_ = f"{row} event {number}" if number else f"{row} event"
+        tone: Tone = "bad" if version.revision < cursor.start else "active"
+        yield BoardArrow(id_, _tile_id(version.key, version.revision), row, tone=tone)
+
+
+def _has_moved_back(cursor: Cursor) -> bool:
+    return cursor.revision + 1 < cursor.start
+
+
+def _moved_watcher(row: str, cursor: Cursor, command: Text, axis: Axis) -> Iterator[Part]:
+    """An arrow from the revision that a watcher has asked for to the one that it will get."""
+    status = Text(f"moved back to revision {cursor.revision + 1}", "bad")
+    yield BoardRow(row, cursor.name, Card((command, status)))
+    axis = axis._replace(last=axis.last + axis.future)
+    asked = axis.column(cursor.start)
+    actual = axis.column(cursor.revision + 1)
+    yield Tile(f"{row} asked", row, asked, asked, "asked", "muted", "dashed")
+    yield Tile(f"{row} next", row, actual, actual, "next", "bad")
+    yield BoardArrow(f"{row} moved", f"{row} asked", f"{row} next", tone="bad")
+
+
+def _skipped(cursor: Cursor, dropped: set[Version]) -> list[Version]:
+    """The compacted changes that a watcher has passed without getting them."""
+    if cursor.received is None or not cursor.start:
+        return []
+    passed = (one for one in dropped if cursor.start <= one.revision <= cursor.revision)
+    return sorted(one for one in passed if one.key in cursor.keys and one not in cursor.received)
 
 
 def _leases(store: Keyspace, left_ms: Mapping[int, int]) -> Iterator[Part]:

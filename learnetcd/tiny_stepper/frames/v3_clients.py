@@ -39,12 +39,26 @@ class Cursor(NamedTuple):
     """The change that it has just been sent."""
     problem: str = ""
     """Why it receives nothing, such as `S3 is cut off`."""
+    start: int = 0
+    """The revision that it has asked to start at, if any."""
+    with_latest: tuple[Version, ...] = ()
+    """The earlier changes that it has been sent together with `latest`."""
+    received: tuple[Version, ...] | None = None
+    """All that it has been sent, if that is known."""
 
     @classmethod
     def of(cls, watcher: Any, name: str = "watcher") -> Cursor:  # noqa: ANN401 (a student's class)
         """Copy a `Watcher`."""
         keys = api.Keys(watcher.request.keys.start, watcher.request.keys.end)
         return cls(name, keys, watcher.next_revision - 1)
+
+
+class Replica(NamedTuple):
+    """How far the store of a member has come."""
+
+    name: str
+    revision: int
+    is_cut_off: bool
 
 
 class Condition(NamedTuple):

@@ -2,6 +2,7 @@
 
 import ast
 import re
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from difflib import get_close_matches, ndiff
 from textwrap import dedent
@@ -70,9 +71,9 @@ class Edit:
         """The new code before the old, if that stays."""
         return self.new.removesuffix(self.old) if self.new.endswith(self.old) else ""
 
-    def apply(self) -> str:
-        """Return the file's edited text."""
-        text, number = self._locate()
+    def apply(self, texts: Mapping[str, str] | None = None) -> str:
+        """Return the file's edited text, by default that of this release."""
+        text, number = self._locate(texts or released_texts())
         edited = "\n".join(self._edit(text.split("\n"), number - 1))
         try:
             compile(edited, self.file, "exec", dont_inherit=True)
@@ -112,9 +113,8 @@ class Edit:
             new = []  # a whole line takes its comment with it
         return [*lines[:position], *new, *lines[position + 1 :]]
 
-    def _locate(self) -> tuple[str, int]:
+    def _locate(self, texts: Mapping[str, str]) -> tuple[str, int]:
         """Return the file's text, and the number of the line to edit."""
-        texts = released_texts()
         if self.file not in texts:
             raise unknown_name_error("file of the tiny edition", self.file, texts)
         text = texts[self.file]
@@ -139,7 +139,7 @@ class Edit:
 
     def _excerpt(self) -> tuple[list[str], int]:
         """The lines to show, and the edit's position. Comments would say what the code is for."""
-        text, number = self._locate()
+        text, number = self._locate(released_texts())
         shown = {number}
         for node in ast.walk(ast.parse(text)):
             if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):

@@ -50,12 +50,6 @@ def format_time_left(seconds: float) -> str:
     return f"{minutes}:{rest:02} {suffix}"
 
 
-def correct_option(question_part: QuestionPart, parts: Sequence[Part]) -> int | None:
-    """The index of a question's correct option. A poll has none."""
-    after = parts[parts.index(question_part) + 1 :]
-    return next(part.right for part in after if isinstance(part, AnswerPart))
-
-
 def describe_question(part: QuestionPart) -> str:
     """A question's text. A poll is called one, since its author may have meant to add an answer."""
     return f"{part.text} (a poll: no option is marked correct)" if part.is_poll else part.text

@@ -42,6 +42,8 @@ SLIDE_KEYS: dict[str, Action] = {
 }
 """The keys of a slide and of the notes. Some clickers send arrows or a period."""
 
+REWORDING_KEYS: dict[str, Action] = {"k": "keep", "a": "vote_again"}
+
 SCROLL_KEYS = {"down": 1, "up": -1}
 """These leave a slide that is too tall only once they have scrolled to its edge."""
 
@@ -71,6 +73,8 @@ NOTES_HELP = (
 
 def meaning(key: str, presentation: Presentation, shown: Shown) -> Meaning:
     """Look up a key by Textual's name for it."""
+    if presentation.rewording:
+        return REWORDING_KEYS.get(key, "stray")
     if key in KEYS:
         return KEYS[key]
     if key.isdecimal() and _takes_counts(presentation, shown):
@@ -81,10 +85,10 @@ def meaning(key: str, presentation: Presentation, shown: Shown) -> Meaning:
 
 
 def _takes_counts(presentation: Presentation, shown: Shown) -> bool:
-    """Whether digits are counts, and not members. The notes take them until the answer is shown."""
-    if shown == "notes":
-        return presentation.open_question is not None
-    return presentation.is_voting
+    """Whether digits are counts, and not members of the picture."""
+    return presentation.counted_question is not None and (
+        shown != "picture" or presentation.is_voting
+    )
 
 
 def _meaning_on_picture(key: str, presentation: Presentation) -> Meaning:

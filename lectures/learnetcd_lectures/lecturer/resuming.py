@@ -6,12 +6,10 @@ was quit partway, as a rehearsal is         asks, and starts over by default
 crashed                                     resumes, and says so
 was quit at its end, or is old              starts over
 
-If the file has been edited, the class continues with the new text, and keeps its votes. Only a
-question that has changed by more than a typo gets a new vote, and a class that had stopped between
-it and its answer goes back for that.
+If the file has been edited, the class continues with the new text. Each vote follows its question
+to its new line, but keeps its words (`rewording`).
 """
 
-import re
 import sys
 import time
 from difflib import SequenceMatcher
@@ -25,14 +23,10 @@ from learnetcd.util.text import count, printable
 from learnetcd_lectures.class_record import ClassRecord, read_records, record_paths
 from learnetcd_lectures.parts import AnswerPart, QuestionPart
 from learnetcd_lectures.rehearsal import RehearsedLecture
+from learnetcd_lectures.rewording import is_vote_on, renew_answer
 
 RESUME_WITHIN_S = 2 * 60 * 60
 """How long an unfinished class can be resumed. After that, the lecture starts over."""
-
-CHARACTERS_PER_TYPO = 10
-"""A correction changes one character of a text, and one more for each so many."""
-
-NUMBER = re.compile(r"\d+")
 
 
 def class_to_resume(rehearsed: RehearsedLecture, folder: Path) -> ClassRecord | None:
@@ -45,9 +39,9 @@ def class_to_resume(rehearsed: RehearsedLecture, folder: Path) -> ClassRecord | 
     if record.text != lecture.text:
         if record.folder != str(folder.resolve()):  # another lecture with the same name
             return None
-        old_lines = _old_lines(record.text, lecture.text)
-        _move_votes(record, rehearsed, old_lines)
-        _move_place(record, rehearsed, old_lines)
+        new_lines = _new_lines(record.text, lecture.text)
+        _move_votes(record, rehearsed, new_lines)
+        _move_place(record, rehearsed, new_lines)
         record.text = lecture.text
     if record.place == 0 and not record.votes:  # nothing to lose, and its pages may still be open
         return record
@@ -64,91 +58,73 @@ def find_unfinished(lecture: str) -> ClassRecord | None:
     return record if time.time() - record.written < RESUME_WITHIN_S else None
 
 
-def _old_lines(old: str, new: str) -> dict[int, int]:
-    """Map the number of each line that an edit has kept or corrected to its earlier number."""
-    before, after = old.split("\n"), new.split("\n")
+def _new_lines(old: str, new: str) -> dict[int, range]:
+    """Map the number of each old line to that of its copy, or to those that have replaced it."""
     lines = {}
-    matcher = SequenceMatcher(None, before, after, autojunk=False)
+    matcher = SequenceMatcher(None, old.split("\n"), new.split("\n"), autojunk=False)
     for _, old_start, old_end, start, end in matcher.get_opcodes():
-        for old_index, index in zip(range(old_start, old_end), range(start, end), strict=False):
-            if _is_same_but_for_typos(before[old_index], after[index]):
-                lines[index + 1] = old_index + 1
+        for offset, line in enumerate(range(old_start + 1, old_end + 1), 1):
+            if old_end - old_start == end - start:
+                lines[line] = range(start + offset, start + offset + 1)
+            else:
+                lines[line] = range(start + 1, end + 1)
     return lines
 
 
-def _is_same_but_for_typos(old: str, new: str) -> bool:
-    matcher = SequenceMatcher(None, old.casefold(), new.casefold(), autojunk=False)
-    kept = sum(block.size for block in matcher.get_matching_blocks())
-    length = max(len(old), len(new))
-    return length - kept <= 1 + length // CHARACTERS_PER_TYPO
-
-
 def _move_votes(
-    record: ClassRecord, rehearsed: RehearsedLecture, old_lines: dict[int, int]
+    record: ClassRecord, rehearsed: RehearsedLecture, new_lines: dict[int, range]
 ) -> None:
-    """Give each question its votes. Those of the others remain for `--results`."""
-    unplaced = record.votes
-    numbers = record.question_numbers
-    record.votes = {}
-    record.question_numbers = {}
-    keys = _earlier_keys(rehearsed, unplaced, old_lines)
+    """Give each vote the line and the steps of its question, or set it aside if that is gone."""
+    keys = _new_keys(rehearsed, record.votes, new_lines)
+    for key in [key for key in record.votes if key.isdecimal() and key not in keys]:
+        record.set_aside(key)
+    numbers = {
+        key: number for key, number in record.question_numbers.items() if key in record.votes
+    }
+    record.question_numbers = {keys.get(key, key): number for key, number in numbers.items()}
+    record.votes = {keys.get(key, key): vote for key, vote in record.votes.items()}
     vote = None
     for part, step in zip(rehearsed.parts, rehearsed.steps, strict=True):
-        if isinstance(part, QuestionPart):
-            key = keys.get(part.number, "")
-            vote = unplaced.pop(key, None)
-            if vote:
-                vote.question = part.text
-                vote.options = list(part.question.options)
-                vote.asked_at = step
-                record.votes[str(part.number)] = vote
-            if key in numbers:
-                record.question_numbers[str(part.number)] = numbers[key]
-        elif isinstance(part, AnswerPart) and vote and vote.right is not None:
-            vote.right = part.right
-            vote.why = part.explanation
+        if isinstance(part, QuestionPart) and (vote := record.votes.get(str(part.number))):
+            vote.asked_at = step
+            renew_answer(vote, part, rehearsed.parts)
+        elif isinstance(part, AnswerPart) and vote:
             vote.answered_at = step
-    record.votes |= {f"removed {number}": old for number, old in enumerate(unplaced.values(), 1)}
-    if any(key.isdecimal() and any(old.counts) for key, old in unplaced.items()):
-        record.version += 1
 
 
-def _earlier_keys(
-    rehearsed: RehearsedLecture, votes: dict[str, ClassVote], old_lines: dict[int, int]
-) -> dict[int, str]:
-    """The key of each question's votes, by its line. If it was cut and pasted, its words tell."""
+def _new_keys(
+    rehearsed: RehearsedLecture, votes: dict[str, ClassVote], new_lines: dict[int, range]
+) -> dict[str, str]:
+    """Find each vote's question by its words or its place. The lecturer confirms other words."""
+    questions = [part for part in rehearsed.parts if isinstance(part, QuestionPart)]
     pairs = []
-    for part in rehearsed.parts:
-        for key, vote in votes.items():
-            has_moved = part.number not in old_lines
-            may_match = key.isdecimal() if has_moved else key == str(old_lines[part.number])
-            if isinstance(part, QuestionPart) and may_match and _is_vote_on(vote, part):
-                is_corrected = (vote.question, *vote.options) != (part.text, *part.question.options)
-                pairs.append((has_moved, is_corrected, part.number, key))
-    keys: dict[int, str] = {}
-    for _, _, line, key in sorted(pairs):  # the best matches first
-        if key not in keys.values():
-            keys.setdefault(line, key)
+    for key in filter(str.isdecimal, votes):
+        vote = votes[key]
+        for part in questions:
+            is_same = is_vote_on(vote, part)
+            is_in_place = part.number in new_lines.get(int(key), ())
+            has_same_text = vote.question == part.text
+            if is_same or (any(vote.counts) and (is_in_place or has_same_text)):
+                rank = (
+                    is_same and is_in_place,
+                    is_in_place and has_same_text,
+                    is_same,
+                    is_in_place,
+                )
+                pairs.append((rank, key, str(part.number)))
+    keys: dict[str, str] = {}
+    for _, key, line in sorted(pairs, key=lambda pair: pair[0], reverse=True):
+        if line not in keys.values():
+            keys.setdefault(key, line)
     return keys
 
 
-def _is_vote_on(vote: ClassVote, part: QuestionPart) -> bool:
-    """Whether a question has the same options in the same order, and at most corrected words."""
-    if len(vote.options) != len(part.options):
-        return False
-    for old, new in zip(vote.options, part.question.options, strict=True):
-        has_moved = new != old and new in vote.options and old in part.question.options
-        has_other_number = NUMBER.findall(old) != NUMBER.findall(new)  # S3 is no correction of S2
-        if has_moved or has_other_number or not _is_same_but_for_typos(old, new):
-            return False
-    return _is_same_but_for_typos(vote.question, part.text)
-
-
 def _move_place(
-    record: ClassRecord, rehearsed: RehearsedLecture, old_lines: dict[int, int]
+    record: ClassRecord, rehearsed: RehearsedLecture, new_lines: dict[int, range]
 ) -> None:
-    """Go to the same part of the new text or, if that was rewritten, to the part before it."""
-    line = max((new for new, old in old_lines.items() if old <= record.line), default=0)
+    """Go to the same part of the new text or, if that is gone, to the part before it."""
+    lines = new_lines.get(record.line, range(0))
+    line = lines[0] if lines else lines.start - 1
     record.place = 0
     unasked = None  # a new question comes before its steps and its answer
     for place, part in enumerate(rehearsed.parts):
@@ -161,19 +137,19 @@ def _move_place(
             unasked = None
 
 
+def removal_notice(record: ClassRecord) -> str:
+    """Tell the lecturer about the votes whose questions are gone."""
+    removed = sum(any(vote.counts) for key, vote in record.votes.items() if not key.isdecimal())
+    if not removed:
+        return ""
+    return f"Resumed. Only --results has the votes on {count(removed, 'earlier question')}."
+
+
 def resume_notice(record: ClassRecord) -> str:
-    """Tell the lecturer that a class lacks some votes, or does not begin at the start."""
-    if changed := _changed_votes(record):
-        questions = count(len(changed), "question")
-        return f"Resumed. You changed {questions}, whose earlier votes are only in --results."
+    """Tell the lecturer that a class does not begin at the start."""
     if record.place == 0:
         return ""
     return "Resumed where this class stopped. To start over, quit and add --restart."
-
-
-def _changed_votes(record: ClassRecord) -> list[ClassVote]:
-    """The votes on questions that have since been rewritten or removed."""
-    return [vote for key, vote in record.votes.items() if not key.isdecimal() and any(vote.counts)]
 
 
 def _check_not_running(lecture: str) -> None:
@@ -192,11 +168,7 @@ def _wants_to_resume(record: ClassRecord, length: int) -> bool:
     minutes = int(time.time() - record.written) // 60
     when = f"{count(minutes, 'minute')} ago" if minutes > 0 else "just now"
     print(f"You left {printable(record.lecture)} at step {record.place + 1} of {length}, {when}.")
-    changed = _changed_votes(record)
-    for vote in changed:
-        print(f'You changed "{vote.question}", so only --results has its earlier votes.')
-    votes = "its other votes" if changed else "its votes"
-    print(f"Resume there, with {votes}? Enter starts over. [y/N] ", end="", flush=True)
+    print("Resume there, with its votes? Enter starts over. [y/N] ", end="", flush=True)
     try:
         with create_input().cooked_mode():  # a lecture that was killed leaves the terminal raw
             answer = sys.stdin.readline()

@@ -19,7 +19,7 @@ from learnetcd_lectures.lecturer.notes_mode import NotesMode
 from learnetcd_lectures.lecturer.presenter import FILM_NOTICE, Presenter
 from learnetcd_lectures.lecturer.projector_window import ProjectorWindow
 from learnetcd_lectures.page_commands import Action, PageCommand
-from learnetcd_lectures.presentation import FINAL_NOTICE
+from learnetcd_lectures.presentation import NO_VOTE_NOTICE
 from learnetcd_lectures.terminal.view import LectureView
 from learnetcd_tui.app.application import Application
 from learnetcd_tui.app.layout import Parts
@@ -29,7 +29,6 @@ POLL_S = 1.0
 
 QUIT_NOTICE = "Press q again to end the lecture."
 STRAY_NOTICE = "That key does nothing here. / lists the keys."
-NO_VOTE_NOTICE = "No vote is open, so there is nothing to count."
 
 
 class _Seen(NamedTuple):
@@ -175,8 +174,6 @@ class LectureApp(Application):
             self.act(meaning)
         elif self.view.is_covered:
             self.act("close")
-        elif meaning == "counts" and self.presentation.room.number in self.presentation.room.final:
-            self.controller.notice = FINAL_NOTICE
         elif meaning == "counts":
             self._is_after_digit = False
             self._ask_for_counts(name)
@@ -208,11 +205,12 @@ class LectureApp(Application):
             except UserError as error:
                 self._ask_for_counts(text, str(error))
 
-        assert self.presentation.open_question is not None
-        option_count = len(self.presentation.open_question.options)
+        question = self.presentation.counted_question
+        assert question is not None, "digits are counts only after a question"
+        option_count = len(question.options)
         letters = ", ".join(ascii_uppercase[:option_count])
         prompt = f"Hands for {letters}: Type each count, as in {hands_example(option_count)}."
-        self.ask(prompt, record, typed, note=error, verb="record")
+        self.ask(prompt, record, typed, note=error or question.text, verb="record")
         self._counts_field = self.question
 
     def check_action(self, action: str, parameters: tuple[object, ...]) -> bool:

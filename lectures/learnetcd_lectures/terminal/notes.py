@@ -14,7 +14,6 @@ from string import ascii_uppercase
 
 from learnetcd_lectures.class_record import ClassRecord
 from learnetcd_lectures.lecturer.cues import (
-    correct_option,
     describe_answer,
     describe_question,
     format_time_left,
@@ -30,9 +29,11 @@ from learnetcd_lectures.parts import (
     Part,
     QuestionPart,
     ScenePart,
+    answer_to,
     latest_question,
 )
 from learnetcd_lectures.rehearsal import RehearsedLecture
+from learnetcd_lectures.rewording import TITLE, Rewording, first_rewording
 from learnetcd_tui.canvas import Line, item, prose
 
 LABEL_WIDTH = 7
@@ -50,6 +51,8 @@ def note_lines(
     time_left = format_time_left(rehearsed.lecture.minutes * 60 - _elapsed_s(record, position, now))
     head = Line(rehearsed.lecture.title, "title")
     head.right(f"{time_left}   {position + 1} of {len(parts)}", width, "strong")
+    if rewording := first_rewording(parts, record):
+        return [head, Line(), *rewording_lines(rewording, width)]
     if record.is_away:
         detour = "You left the lecture. → and ← step through this run, and Backspace returns."
         return [head, Line(), *_labeled("now", detour, "warn", width)]
@@ -59,6 +62,16 @@ def note_lines(
     else:
         lines += _labeled("now", _describe(parts[position]), "", width)
     return lines + _upcoming_lines(parts, position, width, has_room=question is None)
+
+
+def rewording_lines(rewording: Rewording, width: int) -> list[Line]:
+    """Both wordings of a question."""
+    lines = prose(TITLE, width, "warn")
+    for question, *options in rewording.wordings:
+        lines += [Line(), *prose(question, width, "strong")]
+        for option in options:
+            lines += item("  ", option, width)
+    return lines
 
 
 def address_lines(record: ClassRecord, width: int) -> list[Line]:
@@ -137,7 +150,7 @@ def _vote_lines(
     question: QuestionPart, parts: Sequence[Part], record: ClassRecord, width: int
 ) -> list[Line]:
     """A question with its counts so far, and the correct option marked."""
-    right = correct_option(question, parts)
+    right = answer_to(question, parts).right
     vote = record.votes.get(str(question.number))
     counts = vote.counts if vote else [0] * len(question.options)
     lines = prose(describe_question(question), width, "title")

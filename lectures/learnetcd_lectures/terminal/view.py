@@ -26,6 +26,8 @@ RETURN = KeyHint("backspace", "Backspace", "return")
 WHY = KeyHint("question_mark", "?", "why")
 LECTURE = KeyHint("v", "v", "lecture here")
 NOTES = KeyHint("v", "v", "notes")
+KEEP = KeyHint("k", "k", "keep the votes")
+VOTE_AGAIN = KeyHint("a", "a", "vote again")
 
 WINDOW_NOTES = {
     "opening": "Opening the projector page in your browser…",
@@ -67,7 +69,7 @@ class LectureView:
     @property
     def shown(self) -> Shown:
         """What is in front."""
-        if self.shows_notes:
+        if self.shows_notes or self._presentation.rewording:
             return "notes"
         is_aside = self.is_slide_aside or self._presenter.shows_why
         return "slide" if self._presenter.cover or (self.has_slide and not is_aside) else "picture"
@@ -86,7 +88,7 @@ class LectureView:
     def hides_picture(self) -> bool:
         """Whether words fill the terminal. Unlike a quiz, a question leaves the picture."""
         is_full = isinstance(self._presentation.part, Card) or self._presentation.is_at_quiz
-        return self.shows_notes or self.is_covered or (self.shown == "slide" and is_full)
+        return self.shown == "notes" or self.is_covered or (self.shown == "slide" and is_full)
 
     # --- the TUI's parts ------------------------------------------------------------------------
 
@@ -102,7 +104,7 @@ class LectureView:
         lanes = tuple(member.id for member in view.beat.after.members)  # even under a partition
         view = replace(view, stops=view.stops[: view.number + 1], lanes=lanes)
         if self.shown == "slide":  # an answer's explanation replaces the caption
-            view = replace(view, beat=replace(view.beat, caption=""))
+            view = replace(view, beat=replace(view.beat, caption=presentation.spoilers.edit))
         history = History(run, view)
         if presentation.film:  # it gets no timeline, on which a click could not rewind it
             view = replace(view, stops=view.stops[-1:], number=0)
@@ -133,13 +135,21 @@ class LectureView:
             return ""
         if not presentation.room.is_open:
             return FINAL_NOTICE
-        if answers := sum(presentation.room.counts()):
+        answers = sum(presentation.room.counts())
+        if presentation.room.has_typed_counts:
+            typed = " ".join(map(str, presentation.room.counts()))
+            return (
+                f"{count(answers, 'answer')}: {typed}. Type them again to correct them, or press →."
+            )
+        if answers:
             return f"The vote is open, with {count(answers, 'answer')}. Press → to close it."
         example = hands_example(len(presentation.part.options))
         return f"The vote is open. For hands, type the counts, as in {example}, and Enter."
 
     def _keys(self, state: StageState) -> tuple[KeyHint, ...]:
         presentation = self._presentation
+        if rewording := presentation.rewording:
+            return (KEEP, VOTE_AGAIN, QUIT) if rewording.can_keep else (VOTE_AGAIN, QUIT)
         keys = [NEXT, BACK]
         if presentation.is_voting and presentation.room.is_open:
             keys[0] = NEXT._replace(text="close the vote")
@@ -173,7 +183,9 @@ class LectureView:
         if self._scrolled_position not in (None, self._presentation.position):
             self._scrolled_position = None
             page.scroller.scroll_y = 0
-        if self.shows_notes:
+        if rewording := self._presentation.rewording:
+            page.show(partial(notes.rewording_lines, rewording))
+        elif self.shows_notes:
             rehearsed = self._presentation.rehearsed
             record = self._presentation.record
             page.show(

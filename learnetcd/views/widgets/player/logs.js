@@ -78,7 +78,7 @@ function legend({ members }, width) {
     .filter(([shown]) => members.some(({ log }) => log.some(({ state }) => state === shown)))
     .map(([, words]) => words);
   if (members.some(({ log }) => log.some(({ conflicts }) => conflicts))) parts.unshift("red ✗: conflicts");
-  while (widthOf(parts.join(" · ")) > width) parts.pop();
+  while (parts.length && widthOf(parts.join(" · ")) > width) parts.pop();
   return parts.join(" · ");
 }
 

@@ -136,7 +136,9 @@ export class Picture {
     this.#size = { width: this.element.clientWidth / zoom, height: this.element.clientHeight / zoom };
     // The presenter page shows the projector's window in a box.
     const projector = this.element.closest(".screen")?.clientWidth ?? innerWidth;
-    if (this.element.closest(".steady")) this.#steadyWidth = (STEADY_SHARE * projector) / zoom;
+    // A phone has no room beside the ring, so it gets the layout of a student's page.
+    const isSteady = this.element.closest(".steady") && !isStacked(projector / zoom, this.#size.height);
+    this.#steadyWidth = isSteady ? (STEADY_SHARE * projector) / zoom : undefined;
     this.draw();
   });
 
@@ -248,6 +250,8 @@ export class Picture {
     // Once the ring has made room for the stores, it does not move again on the way back.
     this.#storesWidth = Math.max(this.#storesWidth, storesWidthOf(after));
     let { layers } = this;
+    // Below the logs, a meter of copies needs the same room as one of votes, which a lecture may withhold.
+    if (after.meters.length && layers.includes("logs")) layers = [...layers, "votes"];
     const isColumn = this.#isColumn;
     if (isColumn) {
       const omitted = ids.length > 3 || height < COLUMN_WITH_LOGS ? ["votes", "logs"] : ["votes"];
