@@ -65,7 +65,8 @@ def check(lessons_dir, id_, text=None):
 
 
 def test_the_chapters_list_every_line_of_rafts_methods():
-    parts = [part for chapter in MAIN_ROUTE.chapters() for part in chapter.body()]
+    listing = [*MAIN_ROUTE.chapters(), chapter_by_number(14)]  # which has the membership changes
+    parts = [part for chapter in listing for part in chapter.body()]
     text = "\n".join(part.text for part in parts if isinstance(part, Prose))
     shown = {line.strip() for line in text.split("\n")}
     _, _, classes = module_text("raft").partition("\nclass Log:")

@@ -4,6 +4,7 @@ python -m learnetcd_lessons.authoring.record_stubs      adds today's files to th
 """
 
 import json
+import lzma
 from functools import cache
 from pathlib import Path
 
@@ -25,8 +26,6 @@ RENEWALS = {"Lease": "InitVar[int] = 0", "Revoke": "InitVar[int | None] = None"}
 @cache
 def known_texts() -> dict[str, list[str]]:
     """Each module's versions, by its path, with today's last."""
-    import lzma  # only now, because a browser has none
-
     texts: dict[str, list[str]] = json.loads(lzma.decompress(ARCHIVE.read_bytes()))
     for name, text in released_texts().items():
         texts[name] = [*(each for each in texts.get(name, []) if each != text), text]
