@@ -5,6 +5,8 @@
 
 import os
 import shutil
+import subprocess
+import sys
 import tarfile
 from pathlib import Path
 
@@ -12,12 +14,14 @@ import pytest
 
 from learnetcd.checks.raft_lab.files import lab_texts
 from learnetcd.cli import main
+from learnetcd.etcd.server.local.local_member import free_urls
 from learnetcd.tiny_judge.implementation import load
 from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.three_way import apply_edits, find_edits
 from learnetcd_lessons.grading import fixes, folder, folder_merge, my_etcd
 from learnetcd_lessons.grading.methods.check import grade_method
 from learnetcd_lessons.grading.progress import Progress
+from tests.support.waiting import TIMEOUT_S
 
 LAB = "18_the_tiny_edition/mine"
 REVOKE = "15.8"
@@ -225,3 +229,17 @@ def test_an_edit_moves_with_all_that_it_needs_or_not_at_all(changes, left):
 def test_a_change_that_both_have_made_is_no_conflict():
     edits = find_edits(OLD, OLD.replace("third\n", "third + 1\n"))
     assert apply_edits(edits, OLD, NEW) == (NEW, [])
+
+
+@pytest.mark.outside
+@pytest.mark.parametrize("release", ["0.19", "0.20"])
+def test_an_old_copy_that_should_serve_v3_says_how_to_upgrade_it(release, tmp_path):
+    client_url, peer_url = free_urls(2)
+    flags = ["--v3", "--name=m1", f"--initial-cluster=m1={peer_url}"]
+    command = [sys.executable, "-m", "my_etcd", *flags, f"--listen-client-urls={client_url}"]
+    result = subprocess.run(
+        command, cwd=unpack(release, tmp_path), capture_output=True, text=True, timeout=TIMEOUT_S
+    )
+    assert result.returncode == 1
+    [line] = result.stderr.splitlines()
+    assert "learnetcd lesson start ." in line

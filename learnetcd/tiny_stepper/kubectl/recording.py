@@ -17,6 +17,7 @@ It has no responses: whichever store replays it supplies those.
 
 import gzip
 import json
+import re
 import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -39,6 +40,8 @@ OUTAGE = Path(__file__).with_name("outage.jsonl.gz")
 """`python -m tests.real_kubernetes.record_outage` writes it."""
 KINDS = {"line": Command, "up": Members, "stack": Stall, "snapshot": Restore}
 """A field that only one kind of line has. Any other line is a `Record`."""
+RENEWALS = re.compile(rb', \\"renewals\\": (\d+|null)(?=})')
+"""A field that a `Lease` and a `Revoke` had up to 0.20. No replay reads it."""
 SNAPSHOT = {
     "revision": int,
     "compacted": int,
@@ -71,7 +74,7 @@ def read_recording(path: Path = BUNDLED) -> Recording:
         with gzip.open(path) as file:
             data = file.read(KUBECTL_RECORDING.maximum + 1)
         KUBECTL_RECORDING.check(len(data), path)
-        first, *lines = data.splitlines()
+        first, *lines = RENEWALS.sub(b"", data).splitlines()
         header = json.loads(first)
         if header["format"] != FORMAT:
             raise ValueError(header["format"])
