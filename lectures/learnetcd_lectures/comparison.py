@@ -56,7 +56,7 @@ def collect_votes(paths: Sequence[Path]) -> tuple[list[ClassVote], list[str]]:
             known = [_identity(vote) for vote in votes]
             for vote in read_votes(path):
                 is_repeated = _identity(vote) in known or (vote.began in recorded and not is_record)
-                if sum(vote.counts) and not is_repeated:
+                if (sum(vote.counts) or vote.earlier) and not is_repeated:
                     votes.append(vote)
                 if is_record:
                     recorded.add(vote.began)

@@ -129,3 +129,16 @@ def test_a_lecture_continues_when_its_file_cannot_be_written(tmp_path: Path):
     assert room.vote(ANN, 1, 2) == ""
     assert room.counts() == (0, 0, 1)
     assert room.save_warning.endswith("class.room: Is a directory.")
+
+
+def test_votes_that_could_not_be_saved_are_saved_with_the_next_one(tmp_path: Path):
+    file = tmp_path / "class.room"
+    room = Room(file)
+    room.ask(QUESTION)
+    file.rename(tmp_path / "away")
+    assert room.vote(ANN, 1, 2) == ""
+    assert room.save_warning
+    (tmp_path / "away").rename(file)
+    room.withdraw()
+    assert not room.save_warning
+    assert Room(file).counts_of(1) == (0, 0, 1)

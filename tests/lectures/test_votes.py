@@ -17,6 +17,7 @@ from learnetcd_lectures.lecturer import presenter as presenter_module
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.lecturer.resuming import class_to_resume, removal_notice
 from learnetcd_lectures.page_commands import PageCommand
+from learnetcd_lectures.parts import QuestionPart
 from learnetcd_lectures.presentation import Presentation
 from learnetcd_lectures.rehearsal import rehearse
 from tests.lectures.helpers import terminal_after
@@ -394,3 +395,35 @@ def test_votes_are_not_counted_for_other_options_and_stay_in_their_recording(opt
     after.act("vote_again")
     assert after.presentation.room.counts() in [(0, 0), (0, 0, 0)]
     assert [1, 0] in recorded_in_files(after)
+
+
+@pytest.mark.parametrize("new", ["ask: Ready now?\n- yes\n- no\n", ""])
+def test_votes_never_move_to_a_later_question_with_the_same_words(new):
+    before = give()
+    next_question(before)
+    vote(before, ann=1)
+    after = give(TEXT.replace("ask: Ready?\n- yes\n- no\n", new, 1)).presentation
+    twin = [part for part in after.parts if isinstance(part, QuestionPart)][-1]
+    assert str(twin.number) not in after.record.votes
+    assert bool(after.rewording) == bool(new)
+
+
+def test_a_repeated_press_makes_only_one_choice(monkeypatch):
+    before = give()
+    for _ in range(2):
+        next_question(before)
+        vote(before, ann=1)
+    after = give(TEXT.replace("- no", "- not yet", 1).replace("all votes", "no votes"))
+    monkeypatch.setattr(presenter_module, "MIN_VOTE_S", 3600)
+    after.act("keep")
+    after.act("keep")
+    assert after.presentation.rewording.part.text == "When does S2 lead?"
+
+
+def test_results_list_a_correction_to_zero(capsys):
+    presenter = give()
+    next_question(presenter)
+    presenter.enter_counts("5 71")
+    presenter.enter_counts("0 0")
+    presenter.poll()
+    assert "corrected the counts 5 71" in results(capsys)

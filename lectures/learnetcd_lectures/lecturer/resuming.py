@@ -18,7 +18,6 @@ from pathlib import Path
 from prompt_toolkit.input import create_input
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.simulator.class_vote import ClassVote
 from learnetcd.util.text import count, printable
 from learnetcd_lectures.class_record import ClassRecord, read_records, record_paths
 from learnetcd_lectures.parts import AnswerPart, QuestionPart
@@ -75,7 +74,7 @@ def _move_votes(
     record: ClassRecord, rehearsed: RehearsedLecture, new_lines: dict[int, range]
 ) -> None:
     """Give each vote the line and the steps of its question, or set it aside if that is gone."""
-    keys = _new_keys(rehearsed, record.votes, new_lines)
+    keys = _new_keys(rehearsed, record, new_lines)
     for key in [key for key in record.votes if key.isdecimal() and key not in keys]:
         record.set_aside(key)
     numbers = {
@@ -93,16 +92,20 @@ def _move_votes(
 
 
 def _new_keys(
-    rehearsed: RehearsedLecture, votes: dict[str, ClassVote], new_lines: dict[int, range]
+    rehearsed: RehearsedLecture, record: ClassRecord, new_lines: dict[int, range]
 ) -> dict[str, str]:
     """Find each vote's question by its words or its place. The lecturer confirms other words."""
     questions = [part for part in rehearsed.parts if isinstance(part, QuestionPart)]
+    old, new = record.text.split("\n"), rehearsed.lecture.text.split("\n")
+    kept = {to[0] for at, to in new_lines.items() if len(to) == 1 and old[at - 1] == new[to[0] - 1]}
     pairs = []
-    for key in filter(str.isdecimal, votes):
-        vote = votes[key]
+    for key in filter(str.isdecimal, record.votes):
+        vote = record.votes[key]
         for part in questions:
             is_same = is_vote_on(vote, part)
             is_in_place = part.number in new_lines.get(int(key), ())
+            if part.number in kept and not is_in_place:
+                continue  # it was there before, so it is another question, whatever its words
             has_same_text = vote.question == part.text
             if is_same or (any(vote.counts) and (is_in_place or has_same_text)):
                 rank = (

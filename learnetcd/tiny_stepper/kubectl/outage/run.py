@@ -192,8 +192,9 @@ def _tell_command(command: Command, outage: Outage) -> News | None:
     """These commands cause no request of kube-apiserver's that could tell of them."""
     if "resourceVersion=0" in command.line:
         return reasons.WITHOUT_CACHE if outage.reloading else reasons.FROM_CACHE
-    found = (news for part, news in reasons.AT_SURVIVOR.items() if part in command.line)
-    return next(found, None) if command.line.startswith("etcdctl") else None
+    if not command.line.startswith("etcdctl") or len(outage.members.up) >= QUORUM:
+        return None
+    return next((news for part, news in reasons.AT_SURVIVOR.items() if part in command.line), None)
 
 
 def _tell_request(step: Step, members: Members, told: set[Topic]) -> News | None:

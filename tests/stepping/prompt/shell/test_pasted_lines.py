@@ -217,6 +217,9 @@ def test_words_that_etcdctl_ignores_are_named(prompt):
         'etcdctl txn -i\nmod("a") = "9"\n\nset a 2\nget a',
         'etcdctl txn --wrong\nmod("a") = "2"\n',
         "etcdctl txn --wrong\n",
+        "etcdctl txn -i\nmod a = 0\nmod b = 0\n",
+        "etcdctl txn -i\nmod(a) = 0\n\nset a 2",
+        "etcdctl txn -i\nmod(a) = 0\n# a comment\n\nsuccess requests (get, put, del):",
         'etcdctl tnx -i\nmod("a") = "2"\n',
     ],
 )
@@ -235,6 +238,7 @@ def test_no_line_of_a_rejected_transaction_writes(prompt, start):
         "txn\n\nput b 1 --lease=7\n\n",
         "txn\n^C",
         "txn --help",
+        "txn\nwrong\necho over",
         "get txn",
         "echo wrong | txn",
         "txn <<EOF\nwrong\nEOF",
