@@ -3,6 +3,7 @@
 from learnetcd.checks.tiny.changing_cluster import ChangingCluster
 from learnetcd.checks.tiny.cluster import Step
 from learnetcd.checks.tiny.invariants import Invariants, ViolationError, contains, last_position
+from learnetcd.tiny.cluster.transport import Envelope
 from learnetcd.tiny.raft import Entry
 
 
@@ -22,6 +23,16 @@ class RosterInvariants(Invariants):
         super().__call__(step)
         if self.cluster.applies_change(step):
             self.last_changes[step.name] = step.subject.index
+        elif step.verb == "receives":
+            self.check_address(step.name, step.subject)
+
+    def check_address(self, name: str, message: Envelope) -> None:
+        """A member acts only on what its own cluster has sent to it."""
+        if (message.cluster_id, message.receiver) != (self.cluster.cluster_id, name):
+            raise ViolationError(
+                f"Isolation: {name} acted on a message from another cluster, or for another "
+                "member. Its sender may rely on votes and entries that this member lacks."
+            )
 
     def check_election(self, name: str) -> None:
         """A leader also has the votes of a majority of its own roster."""
