@@ -93,7 +93,7 @@ def test_an_edit_of_v3_has_a_run_even_if_the_users_run_has_no_v3(tmp_path):
 
 
 def test_a_failure_without_a_run_shows_its_exchange_and_the_lines_purpose(tmp_path, monkeypatch):
-    monkeypatch.setattr(search_module, "STORIES_BY_FILE", {})
+    monkeypatch.setattr(search_module, "stories_for", lambda _edited: [])
     folder = copy_with(tmp_path, "etcd.py", {"max(request.ttl, MIN_TTL_SECONDS)": "request.ttl"})
     verdict = search(folder).verdict
     assert "With your edit: it gets 1 s." in verdict
