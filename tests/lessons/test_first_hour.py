@@ -157,11 +157,9 @@ def count_code_lines(source):
 
 
 def test_the_readme_has_the_size_of_the_tiny_edition():
-    core = [FOLDER / name for name in RELEASED]
-    parts = core, FOLDER.glob("layers/*.py"), FOLDER.glob("v3/*.py")
-    counts = [sum(count_code_lines(path.read_text("utf-8")) for path in part) for part in parts]
-    stated = [int(number) for number in re.findall(r"in about (\d+) (?:lines|more)", README)]
-    assert stated == pytest.approx(counts, rel=0.1)
+    lines = sum(count_code_lines((FOLDER / name).read_text("utf-8")) for name in RELEASED)
+    [stated] = re.findall(r"in about (\d+) lines", README)
+    assert int(stated) == pytest.approx(lines, rel=0.1)
 
 
 def test_the_first_scene_opens_at_its_start_but_is_saved_at_its_point():

@@ -40,6 +40,8 @@ CONDITIONS = {
     "As the leader, rely": "await self.save_records() self.send_messages() self.apply_committed()",
 }
 """The tiny edition's code for each rule, by the rule's first words."""
+FOR_MEMBERSHIP = {"saved_commit"}
+"""Like Figure 2 and the lab, the page leaves out changes of members."""
 
 
 def new_raft():
@@ -58,12 +60,12 @@ def test_it_lists_the_whole_state():
     settings = {"name", "peers", "quorum", "random"}
     timer_and_queues = {"election_elapsed", "election_timeout", "unsaved", "outbox"}
     listed = set().union(*map(variables, PAGE.state.values()))
-    assert listed == set(vars(new_raft())) - settings - timer_and_queues
+    assert listed == set(vars(new_raft())) - settings - timer_and_queues - FOR_MEMBERSHIP
 
 
 def test_the_state_on_disk_is_what_a_restart_loads():
     loaded = re.findall(r"self\.(\w+)", inspect.getsource(raft.Raft.load))
-    assert variables(PAGE.state["On disk"]) == set(loaded)
+    assert variables(PAGE.state["On disk"]) == set(loaded) - FOR_MEMBERSHIP
 
 
 def test_it_lists_every_message_with_its_fields_and_the_reply_that_it_gets():

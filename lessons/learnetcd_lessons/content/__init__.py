@@ -2,6 +2,6 @@
 
 Modules, in reading order: `merge_sources`, `chapter`, `lesson`, `definitions`,
 `markup`, `transcripts`, `claims`, `syntax`, `source_file`, `adaptation`, `answer`,
-`splice`, `worked`, `walk`, `editor`, `course`, `unnumbered`, `endings`, `raft_page`, `offers`,
-`v2_appendix`, `briefing`, `planted_bugs`.
+`splice`, `three_way`, `worked`, `walk`, `editor`, `course`, `unnumbered`, `endings`, `raft_page`,
+`offers`, `v2_appendix`, `briefing`, `planted_bugs`.
 """
