@@ -1,5 +1,11 @@
 """Opening a member's data directory: for the first time, again, or from a backup.
 
+    the directory   its peers                          the member
+    is blank        do not answer                      founds a cluster
+    is blank        list it, and have never seen it    joins them
+    is blank        have seen it, or do not list it    refuses to start
+    has data                                           restarts, at the URL in its roster
+
 The flags that describe the cluster count only while the directory is blank. If a later start
 trusted --initial-cluster, a member that was given a shorter list would count a smaller majority.
 """
@@ -33,8 +39,8 @@ async def open_member(options: Namespace) -> tuple[Identity, Wal]:
         us, records = upgrade.convert(directory, options.name, options.initial_cluster, records)
         await files.save(wal, us, *records)
     log = files.log_of(records)
-    has_voted = any(isinstance(record, HardState) for record in records)
-    if not has_voted and log.last.index == 0:
+    has_term = any(isinstance(record, HardState) for record in records)
+    if not has_term and log.last.index == 0:
         us, snapshot = await begin(options)
         await files.save(wal, us, snapshot)
         return us, wal
@@ -45,7 +51,7 @@ async def open_member(options: Namespace) -> tuple[Identity, Wal]:
         return us, wal
     own = reports.of_log(us, log, directory)
     us = await locate(options, replace(us, url=own.urls.get(us.id, us.url)), own)
-    if not has_voted:  # it may be a second copy of a member, from restoring one backup twice
+    if not has_term:  # it may be a second copy of a member, from restoring one backup twice
         bootstrap.check_is_new(us, await consult(options, us, list(own.urls.values())))
     return us, wal
 
@@ -65,6 +71,7 @@ async def begin(options: Namespace) -> tuple[Identity, Snapshot]:
     us, empty = bootstrap.join(url, others)
     if us == founder:
         return founder, snapshot
+    # A token of the operator's own asks for a new cluster, so we must not join another.
     if token and options.initial_cluster_state != "existing":
         raise BootstrapError(bootstrap.FOREIGN.format(url))
     return us, empty

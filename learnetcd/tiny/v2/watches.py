@@ -5,9 +5,9 @@
     /jobs, recursively   /jobs or /jobs/1 changes, but not the hidden /jobs/_lock
     /jobs/1              /jobs/1 changes, or /jobs is deleted
 
-A watcher first searches the history, and then waits under a few labels. That of /jobs/1 has
-"/jobs/1", and "inside /jobs" in case its directory is deleted. A change looks up only the labels
-that can concern it, so watchers of other keys cost it nothing.
+A watcher first searches the history, and then waits under a few labels. A watcher of /jobs/1 waits
+under "/jobs/1", and under "inside /jobs" in case that directory is deleted. A change looks up only
+the labels that can concern it, so watchers of other keys cost it nothing.
 
 etcd's counterparts are v2store/watcher_hub.go and event_history.go.
 """
@@ -72,7 +72,7 @@ class Watchers:
 
     def interrupt(self) -> None:
         """Wake all watchers, because a snapshot has skipped changes that they may have to see."""
-        for watcher in self.waiting.get("inside /", ()):
+        for watcher in self.waiting.get("inside /", ()):  # every key is inside the root
             watcher.woken.set()
 
 
