@@ -183,6 +183,7 @@ def test_the_first_answer_gives_an_untouched_older_copy_the_option_v3(tmp_path, 
     with monkeypatch.context() as patch:
         patch.setattr(my_etcd, "released_texts", lambda: older)
         my_etcd.build(tmp_path, {})
+    (tmp_path / "my_etcd/.release.json").unlink()  # earlier releases wrote none
     my_etcd.add(tmp_path, "3.6", answer("3.6"))
     for name in "__main__.py", "v3/store.py":
         assert (tmp_path / "my_etcd" / name).read_text("utf-8") == released_texts()[name]
