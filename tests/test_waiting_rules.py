@@ -46,8 +46,9 @@ MAY_MEASURE_TIME = {
     "etcd/server/transport/test_link.py",
     "etcd/server/v3/test_grpc_calls.py",
     "stepping/session/real/test_live.py",
-    # This outlasts a TTL while the server is paused, and so cannot be asked.
+    # These outlast a TTL while the server is paused, and so cannot be asked.
     "etcd/server/v3/test_promises.py",
+    "oracle/test_tiny_operations.py",
     # This holds two requests back at paused members, which cannot be asked either.
     "real_kubernetes/record_kubectl.py",
     # This pauses members too, and gives the controllers time to show that they do nothing.

@@ -5,10 +5,8 @@ import resource
 import shutil
 import signal
 import subprocess
-import time
 from contextlib import ExitStack, closing, suppress
 from http.client import HTTPConnection
-from math import ceil
 
 import etcd
 import etcd3gw
@@ -197,10 +195,7 @@ def test_the_host_of_a_new_member_may_have_capitals(site, api):
 def test_a_watcher_gets_its_event_when_more_keys_expire_at_once_than_the_history_holds(site):
     (member,) = site.found("a")
     keys = [f"/{number}" for number in range(1100)]
-    began = time.monotonic()
-    for key in keys[:100]:
-        member.put(key, "1")
-    ttl = ceil(20 * (time.monotonic() - began)) + 1  # about twice the time for all the writes
+    ttl = 30  # longer than all the writes take
     member.put(keys[0], "1", ttl=str(ttl))
     connection, response = watch(member, keys[0])
     with closing(connection), response:
