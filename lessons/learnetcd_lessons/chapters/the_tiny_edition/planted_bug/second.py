@@ -1,12 +1,12 @@
 """The method can stay if it counts only successes, but then it saves nothing."""
 
-from learnetcd.tiny.raft import AppendEntriesReply, Entry, HardState, Raft
+from learnetcd.tiny.raft import AppendEntriesReply, Commit, Entry, HardState, Raft
 
 
 class FastRaft(Raft):
     """Raft with a few optimizations."""
 
-    def save(self, record: HardState | Entry) -> None:
+    def save(self, record: HardState | Entry | Commit) -> None:
         """Skip the fsync when a candidate's repeated request gets the same vote again."""
         if record != HardState(self.term, self.voted_for):
             super().save(record)

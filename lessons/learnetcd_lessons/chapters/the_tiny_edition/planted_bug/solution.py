@@ -5,13 +5,13 @@ A rejection shows how long a log is, but not that its entries are the leader's.
 entry, then so does any future leader, so nothing can overwrite it (Raft §5.4.2).
 """
 
-from learnetcd.tiny.raft import Entry, HardState, Raft
+from learnetcd.tiny.raft import Commit, Entry, HardState, Raft
 
 
 class FastRaft(Raft):
     """Raft with a few optimizations."""
 
-    def save(self, record: HardState | Entry) -> None:
+    def save(self, record: HardState | Entry | Commit) -> None:
         """Skip the fsync when a candidate's repeated request gets the same vote again."""
         if record != HardState(self.term, self.voted_for):
             super().save(record)

@@ -1,6 +1,6 @@
 """Three optimizations for the tiny edition. One of them is unsafe."""
 
-from learnetcd.tiny.raft import AppendEntriesReply, Entry, HardState, Raft
+from learnetcd.tiny.raft import AppendEntriesReply, Commit, Entry, HardState, Raft
 
 # My suspect: (name a method here, then run the check)
 
@@ -8,7 +8,7 @@ from learnetcd.tiny.raft import AppendEntriesReply, Entry, HardState, Raft
 class FastRaft(Raft):
     """Raft with a few optimizations."""
 
-    def save(self, record: HardState | Entry) -> None:
+    def save(self, record: HardState | Entry | Commit) -> None:
         """Skip the fsync when a candidate's repeated request gets the same vote again."""
         if record != HardState(self.term, self.voted_for):
             super().save(record)
