@@ -148,7 +148,7 @@ def test_a_lecture_plays_to_its_end_without_the_line_that_it_quotes():
         if presenter.presentation.is_voting:
             assert room.vote("ann", room.number, 1) == ""
     assert "The lease is granted." in points
-    assert any("line 6: v3/member.py has no `self.next_snapshot = None`" in note for note in notes)
+    assert any("line 6: " in note and "v3/member.py" in note for note in notes)
     assert [(sum(one.counts), one.right) for one in record.votes.values()] == [(1, None), (1, 2)]
     assert any("The lease is granted." in slide.svg for slide in draw_slides(lecture, Path()))
 

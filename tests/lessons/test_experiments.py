@@ -260,8 +260,13 @@ def test_a_watch_starts_at_its_revision(results):
 
 def test_an_isolated_member_reports_a_change_late_but_skips_none(results):
     run = results(11)
-    assert run.printed(5).endswith("S2 reports ['blue']\nS3 reports []")
+    assert run.printed(6).endswith("S2 reports ['blue']\nS3 reports []")
     assert run.tried("healed_watch").text.endswith("S3 reports ['blue', 'green']")
+
+
+def test_the_naive_uses_break_their_guarantees(results):
+    for output in results(11).tried("from_now"), results(15).tried("no_check"):
+        assert "The guarantee is BROKEN" in output.text
 
 
 def test_a_follower_needs_a_snapshot_only_for_discarded_entries(results):

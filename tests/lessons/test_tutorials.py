@@ -29,6 +29,8 @@ from tests.support.paths import ROOT
 EVERY_TUTORIAL = pytest.mark.parametrize("name", [page.name for page in TUTORIALS])
 LEFT_OUT = {"send_to_peer", "post", "handle_peer", "Store.snapshot", "Store.restore"}
 """What the tutorials use without showing it."""
+WHOLE_MEMBER = {"Wal.write_without_sync"}
+"""What the core has only for `etcd.py`."""
 ELSEWHERE = {"Wal.recover", "Member.run"}
 """What the student writes."""
 
@@ -70,7 +72,7 @@ def test_the_last_version_of_each_function_is_the_tiny_editions():
     for module in ("server", "store", "wal", "member"):
         path = Path(import_module(f"learnetcd.tiny.{module}").__file__)
         for name, syntax in functions(path.read_text(encoding="utf-8")):
-            assert name in LEFT_OUT | ELSEWHERE or written[name] == syntax, name
+            assert name in LEFT_OUT | ELSEWHERE | WHOLE_MEMBER or written[name] == syntax, name
 
 
 @pytest.mark.parametrize("name", [name for name in PAGES if name != "v2"])
