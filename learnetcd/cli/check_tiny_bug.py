@@ -12,9 +12,9 @@ from platformdirs import user_state_path
 from learnetcd.checks.tiny import editions
 from learnetcd.cli.entry_point import execute
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.trial import try_scenario
-from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.frontends.scenarios.v3.etcd_bugs import ETCD_BUGS
 from learnetcd.util.edits import code_lines
 
 

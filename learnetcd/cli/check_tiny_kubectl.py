@@ -4,9 +4,9 @@ from pathlib import Path
 from textwrap import indent
 
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.scenarios.catalog import KUBECTL
+from learnetcd.tiny_stepper.frontends.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import KUBECTL
 from learnetcd.util.debuggers import handling_breakpoints
 from learnetcd.util.platforms import shell_command
 

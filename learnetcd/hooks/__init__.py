@@ -1,6 +1,6 @@
 """What `Cluster` and `TinyCluster` both offer a program: hooks, waiting, members and requests.
 
-    tiny_stepper/api  --+
+    tiny_stepper/frontends/api  --+
                         +-->  hooks  -->  a program's functions, called with `learnetcd.events`
     stepping/cluster  --+
 

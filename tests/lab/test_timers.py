@@ -6,7 +6,7 @@ from playwright.sync_api import expect
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.tiny_stepper.runs.run import open_run
-from learnetcd.tiny_stepper.simulation.world import TICK_MS
+from learnetcd.tiny_stepper.simulator.world import TICK_MS
 from tests.lab.keyboard_users import TinyPage
 from tests.lab.stage_page import StagePage
 

@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.session.session import Session
-from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.frontends.scenarios.v3.etcd_bugs import ETCD_BUGS
 from learnetcd.util.edits import released_texts
 from learnetcd.views.controller.controller import Controller
 from learnetcd_lectures.class_record import ClassRecord

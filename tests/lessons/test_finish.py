@@ -6,7 +6,7 @@ import re
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.scenarios.catalog import PROJECTS
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import PROJECTS
 from learnetcd.util.edits import passed_projects, record_project
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id, parse_id

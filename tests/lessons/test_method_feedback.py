@@ -5,8 +5,8 @@ import re
 
 import pytest
 
-from learnetcd.tiny_stepper.films import failover
-from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.frontends.films import failover
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_by_id
 from learnetcd_lessons.content.definitions import markdown_listing

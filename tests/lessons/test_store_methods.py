@@ -11,7 +11,7 @@ from pathlib import PurePosixPath
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.util.edits import released_texts, write_released
 from learnetcd_lessons.assignments.submission import classify
 from learnetcd_lessons.checks.breakpoints import Breakpoints, handling

@@ -80,7 +80,7 @@ def test_all_other_commands_and_the_course_load_without_the_teachers_grader():
     program = """
 import pkgutil, sys
 import learnetcd.client, learnetcd.recipes, learnetcd_lessons.jupyter.cells
-import learnetcd.tiny_stepper.films.walk, learnetcd_lessons.checks.lab
+import learnetcd.tiny_stepper.frontends.films.walk, learnetcd_lessons.checks.lab
 from learnetcd import Cluster, LiveCluster
 from learnetcd.cli.commands import COMMANDS
 from learnetcd_lessons.content.chapter import chapters

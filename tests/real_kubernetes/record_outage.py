@@ -21,10 +21,10 @@ from learnetcd.etcd.server.local.tiny_kubernetes import find_leader
 from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Record
-from learnetcd.tiny_stepper.kubectl.incidents import Stall
-from learnetcd.tiny_stepper.kubectl.live.session import Session
-from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, write_recording
-from learnetcd.tiny_stepper.kubectl.story import APISERVER
+from learnetcd.tiny_stepper.frontends.kubectl.incidents import Stall
+from learnetcd.tiny_stepper.frontends.kubectl.live.session import Session
+from learnetcd.tiny_stepper.frontends.kubectl.recording import OUTAGE, write_recording
+from learnetcd.tiny_stepper.frontends.kubectl.story import APISERVER
 from learnetcd.util.edits import FOLDER
 from tests.real_kubernetes.record_kubectl import Script
 from tests.support.waiting import elapsed, wait_until

@@ -8,8 +8,8 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.kubectl.story import tell
+from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.story import tell
 from learnetcd.util.edits import write_released
 from tests.etcd.etcdctl.running import run_program
 from tests.real_kubernetes.programs import Kubectl

@@ -3,7 +3,7 @@
 import re
 from itertools import pairwise
 
-from learnetcd.tiny_stepper.frames.drawing import command_text
+from learnetcd.tiny_stepper.drawing.frames.drawing import command_text
 from learnetcd.view_model.focus.remarks import remark_after
 from learnetcd.view_model.model import MAX_CAPTION_WORDS
 from learnetcd.view_model.model.occurrences import Change, Transit

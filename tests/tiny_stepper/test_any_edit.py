@@ -7,12 +7,12 @@ import pytest
 
 from learnetcd.cli import check_tiny, main
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.scenarios import search as search_module
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.reasons import REORDERED, find_reason
-from learnetcd.tiny_stepper.scenarios.trial import FLOOD, try_scenario
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.frontends.scenarios import search as search_module
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.reasons import REORDERED, find_reason
+from learnetcd.tiny_stepper.frontends.scenarios.trial import FLOOD, try_scenario
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from tests.tiny_stepper.claims import assert_predicts_nothing
 from tests.tiny_stepper.copies import copy_with
 from tests.tiny_stepper.test_replay import replay, save

@@ -10,8 +10,8 @@ import trio
 import learnetcd
 from learnetcd import OutcomeUnknownError, TimeLimitError, TinyCluster, UserError
 from learnetcd.tiny import member, raft
-from learnetcd.tiny_stepper.loading.sources import read_sources
-from learnetcd.tiny_stepper.simulation.host import THREAD_NAME
+from learnetcd.tiny_stepper.simulator.host import THREAD_NAME
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from tests.checks.raft_lab.designs import DESIGNS
 from tests.support.paths import ROOT
 from tests.support.waiting import TIMEOUT_S

@@ -8,7 +8,7 @@ import pytest
 
 from learnetcd import Cluster, OutcomeUnknownError, TimeLimitError, TinyCluster, UserError, events
 from learnetcd.tiny.raft import Raft, RequestVoteReply
-from learnetcd.tiny_stepper.api.alternatives import (
+from learnetcd.tiny_stepper.frontends.api.alternatives import (
     CLUSTER_ATTRIBUTES,
     MEMBER_ATTRIBUTES,
     MESSAGE_ATTRIBUTES,

@@ -6,13 +6,13 @@ import pytest
 
 from learnetcd.checks.tiny import exchanges
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.loading.sources import read_sources
-from learnetcd.tiny_stepper.scenarios import search as search_module
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.comparison import Comparison
-from learnetcd.tiny_stepper.scenarios.search import Search
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.frontends.scenarios import search as search_module
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.comparison import Comparison
+from learnetcd.tiny_stepper.frontends.scenarios.search import Search
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from tests.tiny_stepper import projects
 from tests.tiny_stepper.copies import copy_with
 from tests.tiny_stepper.test_replay import save

@@ -12,10 +12,10 @@ import pytest
 
 from learnetcd import TinyCluster, events
 from learnetcd.cli import check_tiny, main
-from learnetcd.tiny_stepper.code_view.code import DEBUGGED
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.narration.code_view.code import DEBUGGED
 from learnetcd.tiny_stepper.runs.run import open_run
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.simulation import host
+from learnetcd.tiny_stepper.simulator import host
 from learnetcd.util.debuggers import refusing_breakpoints
 from tests.support.waiting import TIMEOUT_S
 from tests.tiny_stepper.copies import copy_with, play_until

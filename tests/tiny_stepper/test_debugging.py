@@ -10,7 +10,7 @@ import pytest
 from learnetcd import TinyCluster
 from learnetcd.tiny.raft import Raft
 from learnetcd.tiny_stepper.runs.run import open_run
-from learnetcd.tiny_stepper.simulation.host import THREAD_NAME
+from learnetcd.tiny_stepper.simulator.host import THREAD_NAME
 from tests.support.waiting import TIMEOUT_S
 from tests.tiny_stepper.copies import act, copy_with
 

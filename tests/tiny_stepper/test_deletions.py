@@ -6,8 +6,8 @@ import re
 import pytest
 
 from learnetcd.checks.tiny.editions import FOLDER
-from learnetcd.tiny_stepper.scenarios.catalog import SCENARIOS
-from learnetcd.tiny_stepper.scenarios.reasons import read_reasons, statements
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import SCENARIOS
+from learnetcd.tiny_stepper.frontends.scenarios.reasons import read_reasons, statements
 from tests.tiny_stepper.test_mechanical_changes import EXCUSED, MUTANTS, failing_run
 
 FILES = ("raft.py", "member.py", "wal.py", "store.py")

@@ -1,6 +1,6 @@
 """The sequence diagram of the tiny edition, whose fsyncs may hold no entry."""
 
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.layout.diagram.history import History
 from tests.tiny_stepper.copies import act, play_until

@@ -1,7 +1,7 @@
 """Why shows the `Differs:` paragraph of each function that has acted in a step."""
 
 from learnetcd import TinyCluster
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from tests.tiny_stepper.copies import copy_with
 

@@ -2,14 +2,14 @@
 
 import pytest
 
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.captions.arrivals import VOTE_RULE
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.loading.folds import FOLDS_FILE
-from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.moment import Command
+from learnetcd.tiny_stepper.narration.captions.arrivals import VOTE_RULE
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.tiny_stepper.runs.run import open_run
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.simulator.loading.folds import FOLDS_FILE
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.view_model import wording
 from tests.tiny_stepper.copies import act, copy_with, decisive_line, is_worded, play_until
 from tests.tiny_stepper.test_mistakes import FSYNC

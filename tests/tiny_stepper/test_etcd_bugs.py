@@ -4,10 +4,10 @@ import pytest
 
 from learnetcd.checks.tiny.editions import FOLDER, planted_copy
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
-from learnetcd.tiny_stepper.v3.data import with_data
-from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.v3.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.data import with_data
 from tests.tiny_stepper.copies import copy_with
 
 SYMPTOMS = {

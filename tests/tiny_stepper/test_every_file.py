@@ -13,14 +13,18 @@ from zlib import crc32
 import pytest
 
 from learnetcd.checks.tiny import exchanges
-from learnetcd.tiny_stepper.loading.imports import V3_FILES
-from learnetcd.tiny_stepper.loading.sources import read_sources
-from learnetcd.tiny_stepper.scenarios.catalog import RESPONSES
-from learnetcd.tiny_stepper.scenarios.comparison import COMPARED_FILES, Comparison
-from learnetcd.tiny_stepper.scenarios.purposes import functions
-from learnetcd.tiny_stepper.scenarios.search import V3_STORE, stories_for, v2_scenarios_for
-from learnetcd.tiny_stepper.scenarios.trial import try_scenario
-from learnetcd.tiny_stepper.v3.stories.random_runs import StoreComparison
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import RESPONSES
+from learnetcd.tiny_stepper.frontends.scenarios.comparison import COMPARED_FILES, Comparison
+from learnetcd.tiny_stepper.frontends.scenarios.purposes import functions
+from learnetcd.tiny_stepper.frontends.scenarios.search import (
+    V3_STORE,
+    stories_for,
+    v2_scenarios_for,
+)
+from learnetcd.tiny_stepper.frontends.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.frontends.scenarios.v3.random_runs import StoreComparison
+from learnetcd.tiny_stepper.simulator.loading.imports import V3_FILES
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.util.edits import RELEASED, released_texts, write_released
 from tests.checks.raft_lab.mutation import mutate
 

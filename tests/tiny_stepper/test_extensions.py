@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd import TinyCluster
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import wording
 from learnetcd.view_model.model.occurrences import Transit

@@ -3,8 +3,8 @@
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.films import failover
-from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.frontends.films import failover
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.view_model import wording
 from tests.tiny_stepper.copies import copy_with, phrase_of
 

@@ -6,7 +6,7 @@ from shutil import copytree
 import pytest
 
 from learnetcd import Cluster, TinyCluster, UserError, events
-from learnetcd.tiny_stepper.loading.sources import FOLDER
+from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER
 
 CLUSTERS = {"full": Cluster, "v2": TinyCluster, "v3": partial(TinyCluster, v3=True)}
 

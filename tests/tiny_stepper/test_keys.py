@@ -4,14 +4,14 @@ import pytest
 
 from learnetcd import RequestRejectedError, TinyCluster, events
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.loading.sources import FOLDER
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import TREE_STORIES
+from learnetcd.tiny_stepper.frontends.scenarios.search import Search
+from learnetcd.tiny_stepper.frontends.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
+from learnetcd.tiny_stepper.runs.prompt.commands import parse_input
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.scenarios.catalog import TREE_STORIES
-from learnetcd.tiny_stepper.scenarios.search import Search
-from learnetcd.tiny_stepper.scenarios.trial import try_scenario
-from learnetcd.tiny_stepper.v3.prompt import parse_input
+from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER
 from learnetcd_tui.app.etcdctl_prompt import send_input
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tiny_stepper.copies import copy_with

@@ -3,7 +3,7 @@
 import re
 
 from learnetcd.checks.tiny.editions import FOLDER
-from learnetcd.tiny_stepper.code_view import code
+from learnetcd.tiny_stepper.narration.code_view import code
 from learnetcd.tiny_stepper.runs.run import open_run
 from tests.tiny_stepper.copies import act, copy_with
 

@@ -11,12 +11,12 @@ from dataclasses import replace
 
 import pytest
 
-from learnetcd.tiny_stepper.loading.sources import released_sources
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import MEMBER_STORIES, SCENARIOS
+from learnetcd.tiny_stepper.frontends.scenarios.from_lab import LabSearch
+from learnetcd.tiny_stepper.frontends.scenarios.reasons import MEMBERSHIP
+from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.runs.run import TinyRun
-from learnetcd.tiny_stepper.scenarios.catalog import MEMBER_STORIES, SCENARIOS
-from learnetcd.tiny_stepper.scenarios.from_lab import LabSearch
-from learnetcd.tiny_stepper.scenarios.reasons import MEMBERSHIP
-from learnetcd.tiny_stepper.scenarios.trial import Trial
+from learnetcd.tiny_stepper.simulator.loading.sources import released_sources
 from tests.checks.raft_lab.designs import DESIGNS, RANDOM, SCRIPTED, find_failure, load
 from tests.checks.raft_lab.mutation import DEMANDED, listed, mutants, rejection
 from tests.tiny_stepper.claims import assert_predicts_nothing

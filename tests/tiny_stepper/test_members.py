@@ -9,15 +9,15 @@ import pytest
 from learnetcd import Cluster, TinyCluster, events
 from learnetcd.cli.check_tiny import Breakpoints, run_scenarios
 from learnetcd.errors import RequestRejectedError, UserError
-from learnetcd.tiny_stepper import inside
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.loading.sources import FOLDER, read_sources
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import MEMBER_STORIES, find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.search import Search
+from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial, try_scenario
+from learnetcd.tiny_stepper.narration import inside
+from learnetcd.tiny_stepper.narration.beats.moment import Command
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.scenarios.catalog import MEMBER_STORIES, find_scenarios
-from learnetcd.tiny_stepper.scenarios.search import Search
-from learnetcd.tiny_stepper.scenarios.trial import Trial, try_scenario
+from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER, read_sources
 from learnetcd.view_model.facts.quorum import standing_meters
 from learnetcd.view_model.pictures import INSIDE
 from learnetcd.view_model.target import Target

@@ -5,9 +5,9 @@ from random import Random
 
 import pytest
 
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.loading.folds import Fold, apply_folds
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.simulator.loading.folds import Fold, apply_folds
 from learnetcd.view_model import common_reasons
 from tests.tiny_stepper.copies import act, copy_with, play_until
 

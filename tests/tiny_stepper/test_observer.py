@@ -3,9 +3,9 @@
 from collections import Counter
 from random import Random
 
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
-from learnetcd.tiny_stepper.simulation.machine import NAMES
+from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.view_model.facts.quorum import slots_of
 from tests.tiny_stepper.copies import play_until
 

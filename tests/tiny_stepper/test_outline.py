@@ -5,8 +5,8 @@ from random import Random
 
 import pytest
 
-from learnetcd.tiny_stepper.loading.folds import FOLDS_FILE
 from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.simulator.loading.folds import FOLDS_FILE
 from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME

@@ -8,7 +8,7 @@ from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
 from learnetcd.stepping.stage import Stage
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.model import Member
 from tests.tiny_stepper.claims import assert_truthful

@@ -7,13 +7,13 @@ import pytest
 
 from learnetcd import TinyCluster
 from learnetcd.cli import build_parser, main
-from learnetcd.tiny_stepper.beats.bare import BareRecorder
-from learnetcd.tiny_stepper.beats.recorder import Recorder
-from learnetcd.tiny_stepper.loading.sources import read_sources
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import PROJECTS, find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial, try_scenario
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.narration.beats.recorder import Recorder
 from learnetcd.tiny_stepper.runs.run import TinyRun
-from learnetcd.tiny_stepper.scenarios.catalog import PROJECTS, find_scenarios
-from learnetcd.tiny_stepper.scenarios.trial import Trial, try_scenario
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd_tui.tiny import open_tiny
 from tests.tiny_stepper import projects
 from tests.tiny_stepper.projects import EXPIRE, START_SWEEPER, copy_of

@@ -4,10 +4,18 @@ import ast
 
 import pytest
 
-from learnetcd.tiny_stepper.loading.imports import PROCESS_FILES
-from learnetcd.tiny_stepper.loading.sources import read_sources, with_changes
-from learnetcd.tiny_stepper.scenarios.purposes import OTHER_LINES, functions, read_purposes
-from learnetcd.tiny_stepper.scenarios.reasons import edits_membership, find_purpose, find_reason
+from learnetcd.tiny_stepper.frontends.scenarios.purposes import (
+    OTHER_LINES,
+    functions,
+    read_purposes,
+)
+from learnetcd.tiny_stepper.frontends.scenarios.reasons import (
+    edits_membership,
+    find_purpose,
+    find_reason,
+)
+from learnetcd.tiny_stepper.simulator.loading.imports import PROCESS_FILES
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources, with_changes
 from learnetcd.util.edits import code_lines, released_texts
 from tests.tiny_stepper.copies import copy_with
 

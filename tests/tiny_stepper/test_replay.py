@@ -4,7 +4,7 @@ from random import Random
 
 import pytest
 
-from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.tiny_stepper.runs.replay import Part, Replay, changed_part
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import wording

@@ -7,10 +7,10 @@ import pytest
 from learnetcd import TinyCluster
 from learnetcd.checks.tiny.editions import BUGS, FOLDER
 from learnetcd.cli import build_parser, main
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import SCENARIOS, find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.trial import Verdict, try_scenario
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
 from learnetcd.tiny_stepper.runs.run import open_run
-from learnetcd.tiny_stepper.scenarios.catalog import SCENARIOS, find_scenarios
-from learnetcd.tiny_stepper.scenarios.trial import Verdict, try_scenario
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd_tui.tiny import open_tiny
 from tests.checks.raft_lab.designs import DESIGNS
 from tests.tiny_stepper.copies import (

@@ -9,14 +9,14 @@ from random import Random
 import pytest
 
 from learnetcd import TinyCluster
-from learnetcd.tiny_stepper.beats import recorder
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.edits import watcher
-from learnetcd.tiny_stepper.frames import drawing
-from learnetcd.tiny_stepper.loading import guard
+from learnetcd.tiny_stepper.drawing.frames import drawing
+from learnetcd.tiny_stepper.narration.beats import recorder
+from learnetcd.tiny_stepper.narration.beats.moment import Command
+from learnetcd.tiny_stepper.runs.edits import watcher
 from learnetcd.tiny_stepper.runs.lazy_run import LazyRun
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
-from learnetcd.tiny_stepper.simulation.state import State
+from learnetcd.tiny_stepper.simulator.loading import guard
+from learnetcd.tiny_stepper.simulator.state import State
 from learnetcd.view_model.labels import Label, label
 from learnetcd.view_model.labels.label import pack_label
 from tests.suite.tiers import IS_LONG

@@ -3,8 +3,8 @@
 from learnetcd.recipes.demo.reports import Action, DemoState, Report
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace
-from learnetcd.tiny_stepper.uses.board import draw_use
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace
+from learnetcd.tiny_stepper.frontends.uses.board import draw_use
 
 
 def rows(name, store, *reports):

@@ -4,9 +4,9 @@ import pytest
 
 from learnetcd import UserError
 from learnetcd.recipes.demo.demos import DEMOS
-from learnetcd.tiny_stepper.uses.performance import UseFault
-from learnetcd.tiny_stepper.uses.run import UseRun
-from learnetcd.tiny_stepper.uses.saved_use import read_use, write_use
+from learnetcd.tiny_stepper.frontends.uses.performance import UseFault
+from learnetcd.tiny_stepper.frontends.uses.run import UseRun
+from learnetcd.tiny_stepper.frontends.uses.saved_use import read_use, write_use
 from learnetcd.util.edits import write_released
 from learnetcd.util.run_files import USE_HEADER
 

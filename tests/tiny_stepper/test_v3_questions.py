@@ -6,8 +6,8 @@ from random import Random
 import pytest
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.beats.moment import Command, v3_command
-from learnetcd.tiny_stepper.inside import with_inside
+from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
+from learnetcd.tiny_stepper.narration.inside import with_inside
 from learnetcd.tiny_stepper.runs.rounds import round_of
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.facts.quorum import slots_of

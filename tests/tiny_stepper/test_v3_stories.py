@@ -5,11 +5,11 @@ import re
 import pytest
 
 from learnetcd.cli.check_tiny_v3 import check_store
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.search import Search, v3_scenarios_for
-from learnetcd.tiny_stepper.scenarios.trial import try_scenario
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.search import Search, v3_scenarios_for
+from learnetcd.tiny_stepper.frontends.scenarios.trial import try_scenario
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.util.edits import write_released
 
 RETRY = """await self.member.stepped.wait()

@@ -12,10 +12,10 @@ from tempfile import TemporaryDirectory
 from animation import AnimationFrame, animate
 
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, read_recording
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
-from learnetcd.tiny_stepper.scenarios.search import Search
+from learnetcd.tiny_stepper.frontends.kubectl.recording import BUNDLED, read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.scenarios.search import Search
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.util.edits import FOLDER
 from learnetcd_tui.app.kubectl_application import KubectlApplication
 from learnetcd_tui.app.tiny_application import TinyApplication

@@ -12,7 +12,7 @@ from learnetcd.stepping.session.explain.subjects import Subject
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.stage import Stage
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.util.text import format_ms
 from learnetcd.view_model.target import Target

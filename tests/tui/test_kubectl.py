@@ -3,12 +3,12 @@
 import pytest
 
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.kubectl.fate import describe_fate
-from learnetcd.tiny_stepper.kubectl.outage.run import open_story
-from learnetcd.tiny_stepper.kubectl.outage.story import NO_EFFECT
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE, read_recording
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.kubectl.fate import describe_fate
+from learnetcd.tiny_stepper.frontends.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.frontends.kubectl.outage.story import NO_EFFECT
+from learnetcd.tiny_stepper.frontends.kubectl.recording import BUNDLED, OUTAGE, read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.util.edits import FOLDER, write_released
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.app.kubectl_application import (

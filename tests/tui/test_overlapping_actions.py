@@ -9,7 +9,7 @@ import pytest
 
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.layout.diagram.stories import reported_occurrences
 from learnetcd.view_model.model.occurrences import Transit

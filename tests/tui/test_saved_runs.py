@@ -4,11 +4,11 @@ import pytest
 
 from learnetcd.cli import build_parser
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd_tui.option_names import selects_tiny
 from tests.tiny_stepper.copies import copy_with
 from tests.tui.screen_helpers import ELECTION, SMALL, tiny_app

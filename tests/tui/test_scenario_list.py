@@ -1,8 +1,8 @@
 """The list of scenarios: in the menu, on the command line, and in the error for a wrong name."""
 
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.scenarios import catalog
-from learnetcd.tiny_stepper.scenarios.listing import scenario_groups
+from learnetcd.tiny_stepper.frontends.scenarios import catalog
+from learnetcd.tiny_stepper.frontends.scenarios.listing import scenario_groups
 from learnetcd_tui import kubectl
 from learnetcd_tui.app import handover
 from tests.tui.screen_helpers import SMALL, tiny_app

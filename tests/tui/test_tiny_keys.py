@@ -3,7 +3,7 @@
 import pytest
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.views.controller.full_edition import feature_of
 from learnetcd.views.controller.keys import HIDDEN, KEYS, KEYS_BY_NAME, Key

@@ -8,11 +8,11 @@ from learnetcd.errors import UserError
 from learnetcd.etcd.etcdctl.v3.programs import ETCDCTL
 from learnetcd.stepping.prompt.cluster.etcdctl_lines import reason_for_real_machine
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.frames.v3_clients import outcome_label
+from learnetcd.tiny_stepper.drawing.frames.v3_clients import outcome_label
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
+from learnetcd.tiny_stepper.runs.prompt.commands import parse_command, parse_input
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.v3.prompt import parse_command, parse_input
 from learnetcd.view_model.pictures import DATA, INSIDE, RAFT
 from learnetcd_tui.app.etcdctl_prompt import send_input
 from learnetcd_tui.app.tiny_application import TinyApplication

@@ -5,7 +5,7 @@ from random import Random
 
 import pytest
 
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.layout.diagram.history import History

@@ -5,18 +5,18 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny_stepper.beats.moment import Command, v3_command
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.frames.v3_clients import compare_label
-from learnetcd.tiny_stepper.frames.v3_commands import command_label
-from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace
-from learnetcd.tiny_stepper.loading.sources import has_v3_edit
+from learnetcd.tiny_stepper.drawing.frames.v3_clients import compare_label
+from learnetcd.tiny_stepper.drawing.frames.v3_commands import command_label
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
+from learnetcd.tiny_stepper.runs.prompt.commands import parse_command
+from learnetcd.tiny_stepper.runs.prompt.examples import example_commands, example_txn
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
-from learnetcd.tiny_stepper.v3.examples import example_commands, example_txn
-from learnetcd.tiny_stepper.v3.prompt import parse_command
+from learnetcd.tiny_stepper.simulator.loading.sources import has_v3_edit
 from learnetcd.util.edits import write_released
 from learnetcd.view_model.pictures import DATA
 from learnetcd.views.controller.run_menu import RunMenu

@@ -1,7 +1,7 @@
 """`learnetcd tui --scenario discovery`, as a user sees it."""
 
 from learnetcd.recipes.demo.demos import DEMOS
-from learnetcd.tiny_stepper.uses.run import UseRun
+from learnetcd.tiny_stepper.frontends.uses.run import UseRun
 from learnetcd_tui.app.use_application import UseApplication
 from learnetcd_tui.narrate_tiny import Narrator
 from learnetcd_tui.option_names import USES

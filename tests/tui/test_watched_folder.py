@@ -1,6 +1,6 @@
 """Keys that are pressed while a saved edit is being replayed."""
 
-from learnetcd.tiny_stepper.edits.watcher import Watcher
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd_tui.app.tiny_application import TinyApplication
 from tests.tiny_stepper.copies import copy_with, play_until
 from tests.tiny_stepper.test_replay import replay, save

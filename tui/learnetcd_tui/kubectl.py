@@ -9,8 +9,8 @@ from functools import partial
 from learnetcd.checks.tiny.editions import FOLDER, find_copy
 from learnetcd.errors import UserError
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.kubectl.outage.run import open_story
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE, read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.outage.run import open_story
+from learnetcd.tiny_stepper.frontends.kubectl.recording import BUNDLED, OUTAGE, read_recording
 from learnetcd.util.text import user_path
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.kubectl_application import KubectlApplication

@@ -18,9 +18,9 @@ from typing import Any
 from learnetcd.checks.bench.figure import Figure, ratio_figure
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.loading.sources import FOLDER
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
+from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.stage_app import StageApp
 from learnetcd_tui.fake_terminal import TimingDriver

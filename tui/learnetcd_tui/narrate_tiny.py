@@ -156,7 +156,7 @@ class Narrator:
 
     def _send_command(self, command: str) -> None:
         """`txn` takes its three parts from the following lines, as in `etcdctl txn -i`."""
-        from learnetcd.tiny_stepper.v3 import prompt  # lazy: it loads the parser
+        from learnetcd.tiny_stepper.runs.prompt import commands as prompt  # lazy: it loads etcdctl
         from learnetcd_tui.app.etcdctl_prompt import send_input
 
         if not command:

@@ -20,8 +20,8 @@ from learnetcd.checks.raft_lab.member import INTERFACE, Member
 from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.runner import Failure, replay
 from learnetcd.tiny.raft import Entry, Record
-from learnetcd.tiny_stepper.frames.drawing import NOUNS, Animation, arrival, departure
-from learnetcd.tiny_stepper.frames.journal import Journal, Status
+from learnetcd.tiny_stepper.drawing.frames.drawing import NOUNS, Animation, arrival, departure
+from learnetcd.tiny_stepper.drawing.frames.journal import Journal, Status
 from learnetcd.util.text import join_with_and
 from learnetcd.view_model import code as code_view
 from learnetcd.view_model import model

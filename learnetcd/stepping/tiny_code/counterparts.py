@@ -13,7 +13,7 @@ from learnetcd.stepping.tiny_code.real_step import (
     RealStep,
     lacks,
 )
-from learnetcd.tiny_stepper.excerpts.excerpt import Excerpts
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import Excerpts
 from learnetcd.view_model.code.view import TracedStep
 
 HAS_TRIO = sys.platform != "emscripten"

@@ -8,8 +8,8 @@ from a follower that has not answered the previous ones.
 from learnetcd.etcd.raft import messages
 from learnetcd.stepping.tiny_code.raft_copy import name_of
 from learnetcd.stepping.tiny_code.real_step import RealStep
-from learnetcd.tiny_stepper.excerpts.excerpt import Note, difference
-from learnetcd.tiny_stepper.excerpts.notes import AFTER_FSYNC
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import Note, difference
+from learnetcd.tiny_stepper.drawing.excerpts.notes import AFTER_FSYNC
 from learnetcd.util.text import join_with_and
 
 

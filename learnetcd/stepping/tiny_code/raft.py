@@ -21,8 +21,8 @@ from learnetcd.stepping.tiny_code.real_step import (
     lacks,
 )
 from learnetcd.tiny import raft as tiny
-from learnetcd.tiny_stepper.excerpts import notes
-from learnetcd.tiny_stepper.excerpts.excerpt import Note, difference
+from learnetcd.tiny_stepper.drawing.excerpts import notes
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import Note, difference
 from learnetcd.view_model.code import CodeView, record
 
 SKIPS_NO_TERMS = "never skips a whole term when it retries"

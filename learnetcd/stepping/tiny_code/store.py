@@ -21,7 +21,7 @@ from learnetcd.stepping.tiny_code.real_step import (
     lacks,
 )
 from learnetcd.tiny import store as tiny
-from learnetcd.tiny_stepper.excerpts.excerpt import MAX_LISTED, Note, excerpt
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import MAX_LISTED, Note, excerpt
 from learnetcd.util.text import (
     bytes_to_text,
     join_truncated,

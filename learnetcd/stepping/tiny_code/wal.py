@@ -19,8 +19,8 @@ from learnetcd.stepping.tiny_code.member import run_trio
 from learnetcd.stepping.tiny_code.real_step import CannotRepeatError, RealStep, differs, lacks
 from learnetcd.tiny import wal as tiny
 from learnetcd.tiny.raft import HardState, Record
-from learnetcd.tiny_stepper.excerpts.excerpt import Excerpts, Note, excerpt, listed
-from learnetcd.tiny_stepper.excerpts.notes import recovered, synced
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import Excerpts, Note, excerpt, listed
+from learnetcd.tiny_stepper.drawing.excerpts.notes import recovered, synced
 from learnetcd.view_model.code import Call, record
 
 TORN_RECORD = b'1979a938 {"type": "Ent'

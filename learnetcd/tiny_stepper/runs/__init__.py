@@ -1,4 +1,8 @@
 """A run: the user's commands and the moment after each, as a view moves through them.
 
-Modules, in reading order: `run`, `rounds`, `rewind`, `lazy_run`, `replay`, `saved_run`, `old_runs`.
+    prompt/   turns what the user types into commands
+    edits/    plays a run again after a file has been saved
+
+Modules, in reading order: `run`, `rounds`, `request_rounds`, `rewind`, `lazy_run`, `replay`,
+`saved_run`, `old_runs`.
 """

@@ -7,15 +7,15 @@ released code, which is deterministic and has no effect outside the simulation.
 
 from functools import partial
 
-from learnetcd.tiny_stepper.beats.bare import BareRecorder
-from learnetcd.tiny_stepper.beats.moment import Command, Moment
-from learnetcd.tiny_stepper.beats.recorder import Recorder
-from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.outside.hiding import hidden
+from learnetcd.tiny_stepper.narration.beats.bare import BareRecorder
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
+from learnetcd.tiny_stepper.narration.beats.recorder import Recorder
 from learnetcd.tiny_stepper.runs.rewind import rebuild
 from learnetcd.tiny_stepper.runs.run import TITLE, TinyRun, in_context
-from learnetcd.tiny_stepper.simulation.host import Host
-from learnetcd.tiny_stepper.simulation.world import World
+from learnetcd.tiny_stepper.simulator.host import Host
+from learnetcd.tiny_stepper.simulator.loading.sources import Sources
+from learnetcd.tiny_stepper.simulator.system.hiding import hidden
+from learnetcd.tiny_stepper.simulator.world import World
 from learnetcd.util.progress import checkpoint
 from learnetcd.view_model.model import Beat, StageView
 

@@ -11,9 +11,9 @@ from dataclasses import replace
 
 from learnetcd.tiny.process.upgrade import id_of
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.beats.moment import Command, Moment
-from learnetcd.tiny_stepper.frames.v3_json import decode_known
-from learnetcd.tiny_stepper.frames.v3_labels import skips_log
+from learnetcd.tiny_stepper.drawing.frames.v3_json import decode_known
+from learnetcd.tiny_stepper.drawing.frames.v3_labels import skips_log
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.replay import find_obstacle
 from learnetcd.tiny_stepper.runs.run import TinyRun
 

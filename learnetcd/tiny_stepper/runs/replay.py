@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
-from learnetcd.tiny_stepper.beats.moment import Command, Moment
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.view_model import model
 

@@ -3,10 +3,10 @@
 from collections.abc import Sequence
 from functools import partial
 
-from learnetcd.tiny_stepper.beats.moment import Moment
-from learnetcd.tiny_stepper.beats.recorder import Recorder
-from learnetcd.tiny_stepper.simulation.host import Host
-from learnetcd.tiny_stepper.simulation.world import World
+from learnetcd.tiny_stepper.narration.beats.moment import Moment
+from learnetcd.tiny_stepper.narration.beats.recorder import Recorder
+from learnetcd.tiny_stepper.simulator.host import Host
+from learnetcd.tiny_stepper.simulator.world import World
 from learnetcd.util.progress import checkpoint
 
 BATCH = 20

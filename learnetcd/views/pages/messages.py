@@ -5,7 +5,7 @@ Such a run may execute a student's code, so the text says what Raft requires of 
 
 from textwrap import shorten
 
-from learnetcd.tiny_stepper.frames.drawing import NOUNS
+from learnetcd.tiny_stepper.drawing.frames.drawing import NOUNS
 from learnetcd.view_model.facts.message_rules import RULES
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop

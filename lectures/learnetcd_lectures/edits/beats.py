@@ -3,7 +3,7 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
-from learnetcd.tiny_stepper.beats.moment import Moment
+from learnetcd.tiny_stepper.narration.beats.moment import Moment
 from learnetcd.tiny_stepper.runs.rounds import round_of, with_changes_since
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.focus.nouns import (

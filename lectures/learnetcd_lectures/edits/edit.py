@@ -8,8 +8,8 @@ from difflib import get_close_matches, ndiff
 from textwrap import dedent
 
 from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.tiny_stepper.scenarios.purposes import functions
-from learnetcd.tiny_stepper.v3.stories.etcd_bugs import ETCD_BUGS
+from learnetcd.tiny_stepper.frontends.scenarios.purposes import functions
+from learnetcd.tiny_stepper.frontends.scenarios.v3.etcd_bugs import ETCD_BUGS
 from learnetcd.util.edits import released_texts
 from learnetcd_lectures.figures.image import Image
 from learnetcd_lectures.figures.listing import NOTHING, draw_listing

@@ -28,7 +28,7 @@ def run_store_lab(_: Namespace) -> int:
     from learnetcd.tiny_judge.comparison import play
     from learnetcd.tiny_judge.implementation import load
     from learnetcd.tiny_judge.wording import describe_run
-    from learnetcd.tiny_stepper.kubectl import comparison, recording
+    from learnetcd.tiny_stepper.frontends.kubectl import comparison, recording
     from learnetcd_lessons.checks import store_lab
 
     copy = _find_copy()

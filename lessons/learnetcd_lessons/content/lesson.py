@@ -332,7 +332,7 @@ def _parse_part(kind: str, name: str, body: list[str], number: int) -> Part:
 
 
 def _list_etcd_bugs() -> Prose:
-    from learnetcd.tiny_stepper.v3.stories.etcd_bugs import (
+    from learnetcd.tiny_stepper.frontends.scenarios.v3.etcd_bugs import (
         ETCD_BUGS,  # lazy: only one chapter needs it
     )
 

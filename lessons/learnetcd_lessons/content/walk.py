@@ -26,7 +26,7 @@ def beats() -> list[Beat]:
 
     This needs trio, so it is impossible in a browser.
     """
-    from learnetcd.tiny_stepper.films.walk import record
+    from learnetcd.tiny_stepper.frontends.films.walk import record
 
     return record(storyboard()["steps"], storyboard()["seed"])
 

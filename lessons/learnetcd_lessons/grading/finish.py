@@ -13,9 +13,9 @@ from typing import NamedTuple
 
 from learnetcd.cli.check_tiny_projects import STORE_PROJECTS
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.scenarios.catalog import PROJECTS
+from learnetcd.tiny_stepper.frontends.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import PROJECTS
 from learnetcd.util.edits import passed_projects
 from learnetcd_lessons.checks.exercise import LabStage
 from learnetcd_lessons.cli import store_lab

@@ -8,14 +8,14 @@ from textwrap import wrap
 
 from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.tiny_judge.implementation import load
-from learnetcd.tiny_stepper.kubectl.comparison import find_difference
-from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story, transcript
-from learnetcd.tiny_stepper.kubectl.outage.story import Topic
-from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording
-from learnetcd.tiny_stepper.kubectl.replay import play
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
-from learnetcd.tiny_stepper.kubectl.story import Narrator, heading
-from learnetcd.tiny_stepper.kubectl.vocabulary import Vocabulary
+from learnetcd.tiny_stepper.frontends.kubectl.comparison import find_difference
+from learnetcd.tiny_stepper.frontends.kubectl.outage.run import OutageRun, open_story, transcript
+from learnetcd.tiny_stepper.frontends.kubectl.outage.story import Topic
+from learnetcd.tiny_stepper.frontends.kubectl.recording import OUTAGE, read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.replay import play
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.kubectl.story import Narrator, heading
+from learnetcd.tiny_stepper.frontends.kubectl.vocabulary import Vocabulary
 from learnetcd.view_model.model import Beat
 from learnetcd.views.widgets.cell_film import CellFilm, film_of
 from learnetcd.views.widgets.stage_page import render_page

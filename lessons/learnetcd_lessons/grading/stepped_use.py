@@ -3,7 +3,7 @@
 from pathlib import Path
 from textwrap import fill
 
-from learnetcd.tiny_stepper.uses.run import UseRun
+from learnetcd.tiny_stepper.frontends.uses.run import UseRun
 from learnetcd.views.widgets.cell_film import CellFilm, film_of
 
 

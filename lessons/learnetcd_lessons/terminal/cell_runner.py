@@ -24,7 +24,7 @@ from learnetcd_lessons.jupyter.dot_program import provide_dot
 from learnetcd_lessons.jupyter.plot_output import Plot, without_prolog
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_stepper.api.cluster import TinyCluster
+    from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
 
 SHOW_PICTURE = re.compile(r'^(cluster|mine)\.show\("(\w+)"\)\Z', re.M)
 """A last line that opens one of the stage's pictures."""

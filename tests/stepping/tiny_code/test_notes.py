@@ -11,9 +11,9 @@ from learnetcd.tiny import server
 from learnetcd.tiny import wal as tiny_wal
 from learnetcd.tiny.member import Member
 from learnetcd.tiny.store import Store
-from learnetcd.tiny_stepper.code_view import noted_code
-from learnetcd.tiny_stepper.excerpts import notes as shared
-from learnetcd.tiny_stepper.excerpts.excerpt import Note, excerpt
+from learnetcd.tiny_stepper.drawing.excerpts import notes as shared
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import Note, excerpt
+from learnetcd.tiny_stepper.narration.code_view import noted_code
 from learnetcd.view_model.code import record
 from tests.support.paths import ROOT
 

@@ -7,10 +7,10 @@ import pytest
 
 from learnetcd.tiny_judge.implementation import released
 from learnetcd.tiny_judge.recording import Recording
-from learnetcd.tiny_stepper.kubectl.live import command
-from learnetcd.tiny_stepper.kubectl.live.session import Tape
-from learnetcd.tiny_stepper.kubectl.outage.story import NO_EFFECT
-from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.live import command
+from learnetcd.tiny_stepper.frontends.kubectl.live.session import Tape
+from learnetcd.tiny_stepper.frontends.kubectl.outage.story import NO_EFFECT
+from learnetcd.tiny_stepper.frontends.kubectl.recording import OUTAGE, read_recording
 from learnetcd.util.edits import FOLDER
 
 

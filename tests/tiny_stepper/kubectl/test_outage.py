@@ -13,11 +13,24 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import load, released
 from learnetcd.tiny_judge.recording import Command, Record, Recording, Restore
 from learnetcd.tiny_judge.replay import Replay
-from learnetcd.tiny_stepper.kubectl.incidents import Members, Stall
-from learnetcd.tiny_stepper.kubectl.outage.reasons import REPAIRED, TAKES_EFFECT, TAKES_NO_EFFECT
-from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story
-from learnetcd.tiny_stepper.kubectl.outage.story import HAS_EFFECT, NO_EFFECT, RELOAD_LIMIT, Outage
-from learnetcd.tiny_stepper.kubectl.recording import OUTAGE, read_recording, write_recording
+from learnetcd.tiny_stepper.frontends.kubectl.incidents import Members, Stall
+from learnetcd.tiny_stepper.frontends.kubectl.outage.reasons import (
+    REPAIRED,
+    TAKES_EFFECT,
+    TAKES_NO_EFFECT,
+)
+from learnetcd.tiny_stepper.frontends.kubectl.outage.run import OutageRun, open_story
+from learnetcd.tiny_stepper.frontends.kubectl.outage.story import (
+    HAS_EFFECT,
+    NO_EFFECT,
+    RELOAD_LIMIT,
+    Outage,
+)
+from learnetcd.tiny_stepper.frontends.kubectl.recording import (
+    OUTAGE,
+    read_recording,
+    write_recording,
+)
 from learnetcd.util.edits import write_released
 
 KEY = "/registry/configmaps/default/a"

@@ -15,10 +15,10 @@ from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.recording import Command, Record, Recording, Restore
-from learnetcd.tiny_stepper.kubectl.incidents import Members, Stall
-from learnetcd.tiny_stepper.kubectl.live.audit import AuditLog
-from learnetcd.tiny_stepper.kubectl.live.recorder import TapLine, TapRecorder
-from learnetcd.tiny_stepper.kubectl.replay import play
+from learnetcd.tiny_stepper.frontends.kubectl.incidents import Members, Stall
+from learnetcd.tiny_stepper.frontends.kubectl.live.audit import AuditLog
+from learnetcd.tiny_stepper.frontends.kubectl.live.recorder import TapLine, TapRecorder
+from learnetcd.tiny_stepper.frontends.kubectl.replay import play
 from learnetcd.util.edits import FOLDER
 from tests.etcd.etcdctl.running import run_program
 from tests.support.waiting import wait_until
@@ -76,7 +76,9 @@ def test_a_list_is_not_ascribed_to_a_controller_that_creates_an_object_meanwhile
 
 @pytest.mark.outside
 def test_a_request_waits_for_the_status_of_its_call(monkeypatch):
-    monkeypatch.setattr("learnetcd.tiny_stepper.kubectl.live.recorder.time.time", lambda: 16)
+    monkeypatch.setattr(
+        "learnetcd.tiny_stepper.frontends.kubectl.live.recorder.time.time", lambda: 16
+    )
     finished = call("kubectl/v1", 10, 16, "patch")
     begun = json.loads(finished) | {"stage": "RequestReceived", "responseStatus": {}}
     with TemporaryDirectory() as folder, closing(TapRecorder(Path(folder))) as recorder:

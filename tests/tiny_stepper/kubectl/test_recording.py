@@ -15,17 +15,17 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
 from learnetcd.tiny_judge.implementation import released
 from learnetcd.tiny_judge.recording import Command, Record, Recording
-from learnetcd.tiny_stepper.kubectl.live import session
-from learnetcd.tiny_stepper.kubectl.live.privacy import abridge, censor
-from learnetcd.tiny_stepper.kubectl.recording import (
+from learnetcd.tiny_stepper.frontends.kubectl.live import session
+from learnetcd.tiny_stepper.frontends.kubectl.live.privacy import abridge, censor
+from learnetcd.tiny_stepper.frontends.kubectl.recording import (
     FORMAT,
     VERSION,
     read_recording,
     write_recording,
 )
-from learnetcd.tiny_stepper.kubectl.replay import play
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
-from learnetcd.tiny_stepper.kubectl.story import tell
+from learnetcd.tiny_stepper.frontends.kubectl.replay import play
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.kubectl.story import tell
 from learnetcd.util.input_limits import KUBECTL_RECORDING
 
 SECRET = "hunter2"

@@ -7,17 +7,17 @@ import pytest
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import load, released
-from learnetcd.tiny_stepper.beats.moment import Command, v3_command
-from learnetcd.tiny_stepper.frames.v3_labels import request_label
-from learnetcd.tiny_stepper.kubectl.excerpt import excerpt
-from learnetcd.tiny_stepper.kubectl.fate import describe_fate, fate_below_caption
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.kubectl.replay import play
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
-from learnetcd.tiny_stepper.kubectl.story import describe
-from learnetcd.tiny_stepper.kubectl.vocabulary import DEFINITIONS
-from learnetcd.tiny_stepper.loading.folds import FOLDS_FILE
+from learnetcd.tiny_stepper.drawing.frames.v3_labels import request_label
+from learnetcd.tiny_stepper.frontends.kubectl.excerpt import excerpt
+from learnetcd.tiny_stepper.frontends.kubectl.fate import describe_fate, fate_below_caption
+from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.replay import play
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.kubectl.story import describe
+from learnetcd.tiny_stepper.frontends.kubectl.vocabulary import DEFINITIONS
+from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.runs.run import open_run
+from learnetcd.tiny_stepper.simulator.loading.folds import FOLDS_FILE
 from learnetcd.view_model.labels import fit_label
 from tests.tiny_stepper.kubectl.bugs import BUGS, copy_with
 

@@ -10,11 +10,11 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
 from learnetcd.tiny_judge.implementation import Implementation, released
 from learnetcd.tiny_judge.recording import Command, Record, Recording
-from learnetcd.tiny_stepper.kubectl.live.privacy import abridge
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.kubectl.replay import play
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
-from learnetcd.tiny_stepper.kubectl.story import describe, resource_of, tell
+from learnetcd.tiny_stepper.frontends.kubectl.live.privacy import abridge
+from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.replay import play
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.kubectl.story import describe, resource_of, tell
 from tests.tiny_stepper.kubectl.bugs import assert_is_whole_story
 
 
@@ -78,7 +78,8 @@ def test_a_range_is_named_as_kubectl_names_it(key, resource):
 
 @pytest.mark.outside
 def test_the_story_and_the_comparison_need_no_trio():
-    code = "import sys; sys.modules['trio'] = None; import learnetcd.tiny_stepper.kubectl.run"
+    module = "learnetcd.tiny_stepper.frontends.kubectl.run"
+    code = f"import sys; sys.modules['trio'] = None; import {module}"
     subprocess.run([sys.executable, "-c", code], check=True)
 
 

@@ -10,10 +10,10 @@ from time import monotonic
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.edits.watcher import REPLAYING, Watcher
-from learnetcd.tiny_stepper.loading.sources import Sources
-from learnetcd.tiny_stepper.scenarios.search import Search, read_edit
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.frontends.scenarios.search import Search, read_edit
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.runs.edits.watcher import REPLAYING, Watcher
+from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.view_model.target import Target
 from learnetcd_tui.app.watched_folder import WatchedFolder
 from learnetcd_tui.painters.state import KeyHint, StageState

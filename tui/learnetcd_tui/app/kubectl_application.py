@@ -7,10 +7,10 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.tiny_judge.implementation import FILES, load
-from learnetcd.tiny_stepper.kubectl.outage.reasons import REPAIR
-from learnetcd.tiny_stepper.kubectl.outage.run import OutageRun, open_story
-from learnetcd.tiny_stepper.kubectl.recording import BUNDLED, OUTAGE
-from learnetcd.tiny_stepper.kubectl.run import KubectlRun
+from learnetcd.tiny_stepper.frontends.kubectl.outage.reasons import REPAIR
+from learnetcd.tiny_stepper.frontends.kubectl.outage.run import OutageRun, open_story
+from learnetcd.tiny_stepper.frontends.kubectl.recording import BUNDLED, OUTAGE
+from learnetcd.tiny_stepper.frontends.kubectl.run import KubectlRun
 from learnetcd.view_model.run import Run
 from learnetcd.views.controller.keys import KEYS_BY_NAME, Key
 from learnetcd.views.controller.run_controller import VERBS

@@ -6,11 +6,11 @@ from functools import partial
 from pathlib import Path
 
 from learnetcd.tiny_judge.replay import Step
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.kubectl.fate import fate_below_caption
-from learnetcd.tiny_stepper.kubectl.outage.raft import raft_opening
-from learnetcd.tiny_stepper.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.frontends.kubectl.fate import fate_below_caption
+from learnetcd.tiny_stepper.frontends.kubectl.outage.raft import raft_opening
+from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
+from learnetcd.tiny_stepper.narration.beats.moment import Command
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.view_model.run import Run
 from learnetcd_tui.app.run_application import RunApplication

@@ -84,7 +84,7 @@ def _choose_scenario(app: TinyApplication) -> None:
 def choose_scenario(app: RunApplication, copy: Sequence[str]) -> None:
     """List the scenarios, and open one. `copy` has the argument of `--tiny`, if there is one."""
     # lazy, like the glossary
-    from learnetcd.tiny_stepper.scenarios.listing import scenario_groups
+    from learnetcd.tiny_stepper.frontends.scenarios.listing import scenario_groups
     from learnetcd.views.controller.menu.item import ListRow
     from learnetcd_tui.dialogs.list_dialog import ListDialog
 

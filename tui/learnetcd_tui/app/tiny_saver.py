@@ -5,11 +5,11 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from learnetcd.tiny_stepper.beats.moment import Command
-from learnetcd.tiny_stepper.loading.sources import FOLDER
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.replay import MOVES
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.runs.saved_run import write_run
+from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.run_files import save_as
 from learnetcd_tui.app.saver import Saver

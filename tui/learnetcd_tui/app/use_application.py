@@ -7,9 +7,9 @@ from functools import partial
 
 from learnetcd.checks.tiny.editions import find_copy
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.uses.performance import FaultVerb, UseFault
-from learnetcd.tiny_stepper.uses.run import NOTHING_TO_SHOW, UseRun
-from learnetcd.tiny_stepper.uses.saved_use import read_use, write_use
+from learnetcd.tiny_stepper.frontends.uses.performance import FaultVerb, UseFault
+from learnetcd.tiny_stepper.frontends.uses.run import NOTHING_TO_SHOW, UseRun
+from learnetcd.tiny_stepper.frontends.uses.saved_use import read_use, write_use
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.run_files import save_as
 from learnetcd.util.text import user_path

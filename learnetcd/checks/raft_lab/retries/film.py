@@ -12,7 +12,7 @@ from learnetcd.checks.raft_lab.retries.runner import RetryFailure
 from learnetcd.checks.raft_lab.retries.service import NOBODY, Service
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.tiny.raft import Log, Message
-from learnetcd.tiny_stepper.frames.drawing import Animation
+from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
 from learnetcd.view_model import code as code_view
 from learnetcd.view_model import model
 from learnetcd.view_model.model import CLIENT, Waypoint

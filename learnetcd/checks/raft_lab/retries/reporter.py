@@ -6,8 +6,8 @@ from itertools import count
 from learnetcd.checks.raft_lab.retries.model import MEMBERS, Append, Step
 from learnetcd.checks.raft_lab.retries.service import Service
 from learnetcd.tiny.raft import AppendEntries, Entry, Message
-from learnetcd.tiny_stepper.frames.drawing import Animation
-from learnetcd.tiny_stepper.frames.journal import Journal, Status
+from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
+from learnetcd.tiny_stepper.drawing.frames.journal import Journal, Status
 
 
 class Reporter:

@@ -11,7 +11,7 @@ from tempfile import TemporaryDirectory
 
 from learnetcd.checks.raft_lab.film import MISTAKE
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.loading.folds import apply_folds, folds_in
+from learnetcd.tiny_stepper.simulator.loading.folds import apply_folds, folds_in
 from learnetcd.util.edits import write_released
 from learnetcd.util.text import join_with_and, read_text
 from learnetcd.view_model.model import Beat

@@ -18,10 +18,10 @@ from learnetcd.tiny_judge.recording import POLL, SLOW_WATCHER
 from learnetcd.tiny_judge.replay import Replay, Step
 from learnetcd.tiny_judge.symptoms import symptom_of, version_name
 from learnetcd.tiny_judge.wording import describe, describe_both, describe_outcome
-from learnetcd.tiny_stepper.frames.drawing import Animation
-from learnetcd.tiny_stepper.frames.v3_board import draw_store
-from learnetcd.tiny_stepper.frames.v3_clients import Cursor, Exchange
-from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace, Lease, version_of
+from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
+from learnetcd.tiny_stepper.drawing.frames.v3_board import draw_store
+from learnetcd.tiny_stepper.drawing.frames.v3_clients import Cursor, Exchange
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace, Lease, version_of
 from learnetcd.view_model.code import Call, CodeView, record, view_of
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards

@@ -15,8 +15,8 @@ from learnetcd.checks.raft_lab.guard import Program
 from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.checks.tiny import editions
 from learnetcd.tiny.raft import Log
-from learnetcd.tiny_stepper.frames.drawing import Animation
-from learnetcd.tiny_stepper.frames.journal import Journal, Status
+from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
+from learnetcd.tiny_stepper.drawing.frames.journal import Journal, Status
 from learnetcd.util.text import count
 from learnetcd.view_model import code as code_view
 from learnetcd.view_model.model import Beat

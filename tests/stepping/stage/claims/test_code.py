@@ -8,8 +8,8 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.assembly import code
 from learnetcd.stepping.stage.reasons import disks, replication
 from learnetcd.stepping.tiny_code import outbox
-from learnetcd.tiny_stepper.excerpts import excerpt
-from learnetcd.tiny_stepper.excerpts.excerpt import difference
+from learnetcd.tiny_stepper.drawing.excerpts import excerpt
+from learnetcd.tiny_stepper.drawing.excerpts.excerpt import difference
 from tests.stepping.stage.claims.audit import Audit, FalseClaimError
 from tests.stepping.stage.claims.search import audit_visit
 

@@ -1,0 +1,10 @@
+"""Describes a `step` of the simulator: what has happened, why, and in which code.
+
+Each folder imports only those above it:
+
+    captions/    says what has happened, and why
+    code_view/   chooses the calls that Code shows
+    events/      what a hook receives
+    beats/       takes the steps of one command, and records their pictures
+    inside/      the picture of a request within one member
+"""

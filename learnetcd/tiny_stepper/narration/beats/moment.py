@@ -1,0 +1,212 @@
+"""What a run consists of: the user's commands, and the moment after each."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from functools import cached_property
+from typing import Any, Literal
+
+from learnetcd.events import Event
+from learnetcd.tiny.v3 import api
+from learnetcd.tiny_stepper.narration.beats.details import Details
+from learnetcd.tiny_stepper.narration.captions.words import Statement
+from learnetcd.tiny_stepper.simulator.client import CLIENT, Request, RequestVerb, Response
+from learnetcd.tiny_stepper.simulator.loading.guard import Failure
+from learnetcd.tiny_stepper.simulator.state import State, newest_roster
+from learnetcd.util.text import text_to_bytes
+from learnetcd.view_model import model
+from learnetcd.view_model.code import CodeView
+from learnetcd.view_model.code.task_outline import TaskOutline
+from learnetcd.view_model.run import Verb
+
+
+@dataclass(frozen=True)
+class Command:
+    """What the user has done. A run is determined by its sources, its seed and its commands."""
+
+    verb: Verb | Literal["start", "next", "delete", "watch", "duplicate", "restore"]
+    name: str = ""
+    message: str = ""
+    """The ID that the stage has for it."""
+    request: int = 0
+    """The ID of the request to cancel."""
+    key: str = ""
+    value: str | None = None
+    is_local: bool = False
+    groups: tuple[tuple[str, ...], ...] = ()
+    links: frozenset[frozenset[str]] = frozenset()
+    """The links that a partition cuts, besides those between its groups."""
+    until_ms: int | None = None
+    """The time beyond which "next" must not run."""
+    options: Mapping[str, str] = field(default_factory=dict)
+    """A request's further parameters, such as `prevValue`."""
+    is_in_order: bool = False
+    words: tuple[str, ...] = ()
+    """The v2 command of etcdctl that sends the request, and prints its response."""
+    delayed_links: frozenset[tuple[str, str]] = frozenset()
+    """The senders and receivers whose messages "next" leaves in flight."""
+    prefers_gate: bool = False
+    """Whether "next" lets an input or an fsync overtake the messages in flight."""
+    client: str = CLIENT
+    """Who sends a request."""
+    copies: tuple[tuple[str, int], ...] | None = None
+    """For each message that the step sends: its receiver, and how often it will arrive."""
+    v3: str = ""
+    """A v3 request as JSON. The verb then only says whether it writes, reads or watches."""
+    operation: str = ""
+    """An operator's request, such as `member add`. See `operate`."""
+
+    def as_request(self, id_: int) -> Request:
+        """The client's request that this command sends."""
+        verb = self.verb
+        assert verb in ("put", "get", "delete", "watch")
+        request = Request(id_, self.name, verb, self.key, self.value, self.is_local, self.options)
+        request = replace(request, is_in_order=self.is_in_order, words=self.words)
+        return replace(request, client=self.client, v3=self.v3, operation=self.operation)
+
+
+OPERATIONS: dict[str, RequestVerb] = {
+    "member list": "get",
+    "member add": "put",
+    "member remove": "delete",
+    "cluster-health": "get",
+    "backup": "get",
+}
+
+
+def operate(operation: str, name: str = "", key: str = "", value: str | None = None) -> Command:
+    """The command that sends a member an operator's request.
+
+    `member add` takes a name and a URL. `member remove` takes an ID, or a machine as its `value`.
+    """
+    return Command(OPERATIONS[operation], name, key=key, value=value, operation=operation)
+
+
+def v3_command(request: object, name: str = "", client: str = CLIENT) -> Command:
+    """The command that sends a v3 request, or creates a watcher."""
+    command = Command("put", name, client=client, v3=api.encode(request))
+    match request:
+        case api.Range():
+            return replace(command, verb="get", is_local=request.serializable)
+        case api.Watch():
+            return replace(command, verb="watch")
+    return command
+
+
+def as_v3(command: Command) -> Command:
+    """The v3 counterpart of a plain put or get. Any other command stays as it is."""
+    if command.verb not in ("put", "get") or command.options or command.v3:
+        return command
+    key, value = (
+        text_to_bytes(text).decode("latin-1") for text in (command.key, command.value or "")
+    )
+    read = api.Range(api.only(key), serializable=command.is_local)
+    return replace(command, v3=api.encode(api.Put(key, value) if command.verb == "put" else read))
+
+
+@dataclass(frozen=True)
+class Moment:
+    """The run after a command. It shares nothing with the world, which may move on or end."""
+
+    command: Command
+    beat: model.Beat
+    states: Mapping[str, State]
+    details: Mapping[str, Details]
+    busy: frozenset[str]
+    """The members whose loops wait at a gate."""
+    failures: Mapping[str, Failure]
+    is_quiet: bool
+    """Nothing but heartbeats is under way."""
+    note: str
+    """Which of the student's code does not run, if any."""
+    landmarks: tuple[object, ...]
+    """What identifies its step in a run of other code, best first."""
+    events: tuple[Event, ...]
+    """With the stand-ins of `events.recorded`."""
+    cut_links: frozenset[frozenset[str]]
+    outline: TaskOutline | None
+    requests: tuple[Request, ...] = ()
+    """Each request so far. One that still waits is a copy, because it will change."""
+    syncing: frozenset[str] = frozenset()
+    """The members that wait for an fsync."""
+    next_message: str = ""
+    """The ID of the message that the next step would deliver, if it would deliver one."""
+    next_gate: str = ""
+    """The kind of gate that the next step would open, if it would open one."""
+    round_start: int = 0
+    """The number of the first moment of its round."""
+    ends_round: bool = True
+    edited_code: CodeView | None = None
+    """A call in its step of a function that the user has edited."""
+    statement: Statement | None = None
+    """What a round says about its step, if not its caption."""
+    wire: Mapping[str, tuple[Any, bytes]] = field(default_factory=dict)
+    """Each message in flight with its bytes, even a routine one, by its ID."""
+
+    @cached_property
+    def stop(self) -> model.Stop:
+        """Its place on the scrubber."""
+        return model.Stop(self.beat.last, self.beat.label, self.beat.kind)
+
+    @property
+    def responses(self) -> list[Response]:
+        """One for each request so far."""
+        return [request.response for request in self.requests]
+
+    def state_of(self, name: str) -> State:
+        """A member's state, even if it is added only later."""
+        return self.states.get(name) or State(name, is_new=True)
+
+    def id_of(self, name: str) -> int:
+        """A member's ID on the stage."""
+        return list(self.states).index(name) + 1
+
+    @property
+    def leader(self) -> str:
+        """The running leader with the highest term, or ""."""
+        leaders = [state for state in self.states.values() if state.role == "leader"]
+        return max(leaders, key=lambda state: (state.cluster, state.term)).name if leaders else ""
+
+    @property
+    def lasting_leader(self) -> str:
+        """The leader, unless a peer is in a later term, or a majority can elect another."""
+        if not self.leader:
+            return ""
+        side = self.side_of(self.leader)
+        running = [name for name in newest_roster(self.states) if self.states[name].is_up]
+        for name in running:
+            if self.states[name].cluster != self.states[self.leader].cluster:
+                continue
+            if name in side:
+                if self.states[name].term > self.states[self.leader].term:
+                    return ""
+            elif self.reaches_majority(name):
+                return ""
+        return self.leader
+
+    @property
+    def has_caught_up(self) -> bool:
+        """Whether all is quiet, and each member that the leader reaches has applied as much."""
+        if not (self.is_quiet and self.lasting_leader):
+            return False
+        roster = newest_roster(self.states)
+        side = (self.states[name] for name in self.side_of(self.leader) if name in roster)
+        return len({state.applied_index for state in side if state.is_up}) == 1
+
+    def reaches_majority(self, name: str) -> bool:
+        """Whether most of a member's own roster is running, and on its side of any partition."""
+        roster = self.states[name].roster or self.states
+        reached = [peer for peer in self.side_of(name) if self.states[peer].is_up]
+        return 2 * len(set(reached).intersection(roster)) > len(roster)
+
+    def can_take_snapshot(self, name: str) -> bool:
+        """Whether a member is free, and has applied an entry since its last snapshot."""
+        state = self.states[name]
+        return name not in self.busy and state.applied_index > state.log.snapshot.index
+
+    def isolating(self, name: str) -> frozenset[frozenset[str]]:
+        """The links that are cut now, and all those of a member."""
+        return self.cut_links | {frozenset((name, peer)) for peer in self.states if peer != name}
+
+    def side_of(self, name: str) -> tuple[str, ...]:
+        """A member, and those from which no partition separates it."""
+        return tuple(other for other in self.states if {name, other} not in self.cut_links)

@@ -1,0 +1,438 @@
+"""The world: the machines, the network between them, the clients and the clock.
+
+Nothing happens by itself. Each coroutine causes one thing, and returns once every task waits again.
+"""
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+from functools import wraps
+from itertools import count
+from random import Random
+from typing import Any
+
+import trio
+from trio.testing import MockClock, wait_all_tasks_blocked
+
+from learnetcd.errors import UserError
+from learnetcd.tiny.member import TICK_SECONDS
+from learnetcd.tiny.wal import with_checksum
+from learnetcd.tiny_stepper.drawing.frames.v3_labels import is_answer
+from learnetcd.tiny_stepper.simulator.activity import Activity
+from learnetcd.tiny_stepper.simulator.client import (
+    CANCELED,
+    CONNECTION_LOST,
+    Request,
+    serve_message,
+    serve_request,
+)
+from learnetcd.tiny_stepper.simulator.loading.guard import Guard, InterfaceError, LoadError
+from learnetcd.tiny_stepper.simulator.loading.modules import Modules
+from learnetcd.tiny_stepper.simulator.loading.sources import Sources
+from learnetcd.tiny_stepper.simulator.machine import Gate, Machine, current_machine
+from learnetcd.tiny_stepper.simulator.operations import check_backup, serve_operation
+from learnetcd.tiny_stepper.simulator.outside.log_handlers import hidden_process
+from learnetcd.tiny_stepper.simulator.rosters import Rosters
+from learnetcd.tiny_stepper.simulator.safety import Safety
+from learnetcd.tiny_stepper.simulator.state import State
+from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Node
+from learnetcd.tiny_stepper.simulator.system.hiding import hidden
+from learnetcd.tiny_stepper.simulator.v3_client import serve_call, serve_watch
+
+TICK_MS = round(1000 * TICK_SECONDS)
+ROUNDING_S = 1e-9
+"""Keeps a sum of floats from falling just short of a deadline."""
+
+Hook = Callable[[Any, str, Any], object]
+
+
+@dataclass(eq=False)
+class Packet:
+    """A message on the network."""
+
+    number: int
+    message: Any
+    """A copy, which its sender cannot change."""
+    data: bytes
+    due_ms: int = 0
+    """When it would arrive."""
+    is_heartbeat: bool = False
+    answers_heartbeat: bool = False
+    is_periodic: bool = False
+    """An idle cluster would send it too."""
+    is_probe: bool = False
+    """A leader has sent it on behalf of a read, so the reply matters."""
+    is_routine: bool = False
+    """It is periodic, and has not been shown."""
+    is_dropped: bool = False
+    """A script has lost it, although its link is up."""
+    is_planned: bool = False
+    """A script will deliver it, so it is shown, and outlasts a crash of its receiver."""
+    original: Any = None
+    """The message with its members' IDs, if those are not their names."""
+
+    @property
+    def key(self) -> str:
+        """The end of its ID on the stage."""
+        return f"{self.number}-0"
+
+    def answers(self, question: int) -> bool:
+        """Whether it answers the v3 question with this ID."""
+        return is_answer(self.message.body, question)
+
+
+def time_to_wakeup_ms(limit_ms: int) -> int:
+    """How long all tasks will sleep, up to a limit."""
+    seconds = trio.lowlevel.current_statistics().seconds_to_next_deadline
+    return max(1, round(min(limit_ms, 1000 * seconds)))
+
+
+class World:
+    """A cluster inside a trio run that has a mock clock."""
+
+    def __init__(
+        self, sources: Sources, seed: int, guard: Guard, nursery: trio.Nursery, clock: MockClock
+    ) -> None:
+        self.sources = sources
+        self.seed = seed
+        self.guard = guard
+        self.nursery = nursery
+        self.modules = Modules(sources, seed)
+        self.machines = {name: Machine(name, self) for name in sources.names}
+        self.rosters = Rosters()
+        self.pending: list[Packet | Gate] = []
+        """What can happen next, in the order in which it would."""
+        self.sent: list[Packet] = []
+        """The packets that were sent since this list was last replaced, including lost ones."""
+        self.arriving: Packet | None = None
+        self.has_accepted_message = False
+        self.lost: list[Packet] = []
+        self.cut_links: set[frozenset[str]] = set()
+        self.copies: list[tuple[str, int]] | None = None
+        """What is left of the current command's `copies`. A message that it omits is lost."""
+        self.requests: list[Request] = []
+        self.forgotten = 0
+        """How many requests went to a cluster that a restore has replaced."""
+        self.replayed = 0
+        """How many requests of the recording have been sent."""
+        self.safety = Safety()
+        self.furthest = State("")
+        """The member that has applied the most, as it was before any crash."""
+        self.now_ms = 0
+        self.tick_ms = TICK_MS
+        """The interval of the members' timers."""
+        self.records_calls = True
+        """Whether the machines keep the lines that run, with their values."""
+        self.hooks: Sequence[Hook] = ()
+        self.hook_error: BaseException | None = None
+        self._clock = clock
+        self._connections: dict[Request, trio.CancelScope] = {}
+        self._latencies = Random(seed)
+        self._packet_numbers = count(1)
+
+    @property
+    def states(self) -> dict[str, State]:
+        """Each member's state, by its name."""
+        return {name: machine.state for name, machine in self.machines.items()}
+
+    @property
+    def packets(self) -> list[Packet]:
+        """The messages in flight."""
+        return [item for item in self.pending if isinstance(item, Packet)]
+
+    def next_pending(self, delayed_links: frozenset[tuple[str, str]]) -> Packet | Gate | None:
+        """What happens next, if the messages on some links stay in flight."""
+        for item in self.pending:
+            if isinstance(item, Packet):
+                link = item.message.sender, item.message.receiver
+            elif item.kind == "response" and item.request:
+                link = item.name, item.request.client
+            else:
+                return item
+            if link not in delayed_links:
+                return item
+        return None
+
+    def gates(self, name: str, *kinds: str) -> list[Gate]:
+        """The gates of these kinds at which a member waits."""
+        gates = [item for item in self.pending if isinstance(item, Gate)]
+        return [gate for gate in gates if gate.name == name and gate.kind in kinds]
+
+    async def load(self) -> None:
+        """Execute the modules, or raise `LoadError`."""
+        try:
+            with self.guard.watching(self.guard.trace):
+                self.modules.load()
+            if self.sources.is_whole:
+                names = self.sources.names
+                cluster_id, snapshot = self._compute(self._found_first)
+                self.rosters.found(names, names, cluster_id)
+                for name in names:
+                    self._fill_disk(name, snapshot)
+        except BaseException as error:  # a student's code may raise anything
+            raise LoadError(self.guard.describe(error)) from None
+
+    def _found_first(self, modules: Modules) -> tuple[int, object]:
+        state = modules.new_state()
+        if self.sources.recording:
+            state.v3.restore(self.sources.recording.snapshot)
+        return modules.found(self.sources.names, "etcd-cluster", state)
+
+    def _compute[T](self, function: Callable[[Modules], T]) -> T:
+        """Run some of the sources' code, which no step shows."""
+        modules = self.modules.fork()
+        try:
+            with hidden_process(), self.guard.counting():
+                return function(modules)
+        finally:
+            modules.unload()
+
+    def _fill_disk(self, name: str, snapshot: object) -> None:
+        """Give a member its first record. Like a real member's preparations, that takes no step."""
+        disk = self.machines[name].disk
+        wal = Node(with_checksum(self.modules.codec.encode(snapshot)) + b"\n")
+        disk.directories |= {DATA_ROOT: Node({}), disk.home: Node({"tiny.wal": wal})}
+
+    # What can happen
+
+    async def start(self, name: str) -> None:
+        """Start a member from its disk."""
+        if self.machines[name].state.is_new:
+            own = self.rosters.identities[name]
+            snapshot = self._compute(lambda modules: modules.join(own.cluster_id, own.id, own.url))
+            self._fill_disk(name, snapshot)
+        self.machines[name].start()
+        await self._settle()
+
+    async def crash(self, name: str) -> None:
+        """Cut a member's power."""
+        self.machines[name].stop(loses_power=True)
+        with hidden():  # a real `finally` would not run
+            await self._settle()
+
+    async def restore(self, names: Sequence[str], text: str) -> None:
+        """Begin a new cluster from a backup, while all are down. The others keep their disks."""
+        data = check_backup(text)
+        listed = sorted({*self.rosters.members, *names})
+        token = f"restore {self.rosters.cluster}"
+
+        def found(modules: Modules) -> tuple[int, object]:
+            state = modules.new_state()
+            state.restore(data)
+            return modules.found(listed, token, state)
+
+        try:
+            cluster_id, _ = self._compute(found)
+        except Exception as error:  # a student's code may raise anything
+            raise UserError(f"The backup cannot be restored: {error!r}.") from None
+        self.rosters.found(listed, names, cluster_id)
+        self.safety = Safety()
+        self.furthest = State("")
+        self.forgotten = len(self.requests)
+        for name in names:
+            self.machines[name].restore(found)
+        await self._settle()
+
+    def close(self) -> None:
+        """End every task."""
+        for machine in self.machines.values():
+            machine.stop()
+            machine.activity = Activity()  # or unwinding would change the last step's calls
+            machine.log_handlers.added.clear()  # another world may be running by now
+        self.nursery.cancel_scope.cancel()
+        self._clock.autojump_threshold = 0  # for the workers that still sleep
+        self.modules.unload()
+
+    async def tick(self, limit_ms: int = TICK_MS) -> None:
+        """Let time pass until a task wakes up, but no longer than a limit."""
+        passed_ms = time_to_wakeup_ms(limit_ms)
+        self.now_ms += passed_ms
+        self._clock.jump(passed_ms / 1000 + ROUNDING_S)
+        await self._settle()
+
+    def await_arrival(self, packet: Packet) -> None:
+        """Let a message take its time, but wake no task, so that no tick interrupts a round."""
+        if packet.due_ms > self.now_ms and not packet.is_routine:
+            passed_ms = time_to_wakeup_ms(packet.due_ms - self.now_ms + 1) - 1
+            self.now_ms += passed_ms
+            self._clock.jump(passed_ms / 1000)
+
+    async def hurry(self, name: str) -> None:
+        """Give one member an extra tick, as if its clock were fast."""
+        machine = self.machines[name]
+        machine.spawn(machine.send_tick)
+        await self._settle()
+
+    async def snapshot(self, name: str) -> None:
+        """Let a member's own code find that a snapshot is due, after an extra tick."""
+        with self.machines[name].modules.snapshot_due():
+            await self.hurry(name)
+
+    async def advance(self, item: Packet | Gate) -> None:
+        """Deliver a packet, or open a gate."""
+        self.pending.remove(item)
+        if isinstance(item, Gate):
+            item.opened.set()
+        else:
+            self.await_arrival(item)
+            machine = self.machines[item.message.receiver]
+            machine.inbox.append(item)
+            self.arriving = item
+            machine.spawn(serve_message, machine, item)
+        await self._settle()
+        self.arriving = None
+
+    async def drop(self, packet: Packet) -> None:
+        """Lose a packet."""
+        self._lose(packet)
+
+    async def duplicate(self, packet: Packet) -> None:
+        """Put a copy of a packet behind everything that is pending."""
+        self.pending.append(replace(packet, number=next(self._packet_numbers), is_routine=False))
+
+    async def request(self, request: Request) -> None:
+        """Send a member a client's request."""
+        self.requests.append(request)
+        request.sent_ms = self.now_ms
+        machine = self.machines[request.name]
+        serve_v3 = serve_watch if request.verb == "watch" else serve_call
+        serve = serve_v3 if request.v3 else serve_request
+        if request.operation:
+            serve = serve_operation
+        connection = self._connections[request] = trio.CancelScope()
+
+        @wraps(serve)  # a task is known by its function's name
+        async def serve_until_canceled() -> None:
+            with connection:
+                await serve(machine, request)
+
+        machine.spawn(serve_until_canceled)
+        await self._settle()
+
+    async def cancel(self, request: Request) -> None:
+        """Disconnect a client. What was about to be sent to it is lost."""
+        notices = request.notices
+        self._connections[request].cancel()
+        for gate in self.gates(request.name, "response"):
+            if gate.request is request:
+                self.pending.remove(gate)
+                gate.opened.set()
+        await self._settle()
+        request.response, request.notices = CANCELED, notices
+
+    async def cut(self, links: set[frozenset[str]]) -> None:
+        """Cut exactly these links, and lose the messages on them."""
+        self.cut_links = links
+        for packet in self.packets:
+            if not self._can_arrive(packet):
+                self._lose(packet)
+
+    async def _settle(self) -> None:
+        self.guard.renew()
+        await wait_all_tasks_blocked()
+        while stale := [machine for machine in self.machines.values() if machine.has_run]:
+            for machine in stale:
+                machine.observe()
+            if any(machine.has_run for machine in stale):  # looking at a member has stopped it
+                await wait_all_tasks_blocked()
+        self._add_machines()
+        states = [state for state in self.states.values() if state.cluster == self.rosters.cluster]
+        self.safety.check(states)
+        running = (state for state in states if state.is_up)
+        self.furthest = max([*running, self.furthest], key=lambda state: state.applied_index)
+
+    def _add_machines(self) -> None:
+        """A member that has been added counts at once, but is down until someone starts it."""
+        for name, identity in self.rosters.identities.items():
+            if name not in self.machines:
+                self.machines[name] = Machine(name, self)
+                self.machines[name].state = State(name, cluster=identity.cluster, is_new=True)
+            machine = self.machines[name]
+            if machine.state.is_new and self.rosters.has_removed(name):  # it could never join
+                machine.state = replace(machine.state, has_left=True)
+
+    # What the machines call
+
+    def send(self, message: Any) -> None:  # noqa: ANN401 (a student's code may pass anything)
+        """Put a message on the network. If its receiver could not read it, stop its sender."""
+        if not current_machine.get().is_caller_alive():
+            return
+        name = current_machine.get().name
+        codec = self.modules.codec
+        if not isinstance(message, self.modules.raft.Message):
+            raise InterfaceError(f"`outbox` holds {message!r}. Wrap it in a Message.")
+        sender, receiver = self._ends_of(message, name)
+        if sender != name or receiver not in [peer for peer in self.machines if peer != name]:
+            raise InterfaceError(f"`outbox` holds {message!r}, which is not from {name} to a peer.")
+        try:
+            with self.guard.counting():
+                data = codec.encode(message)
+                copy = codec.decode(data)
+        except (TypeError, ValueError) as error:
+            raise InterfaceError(f"the network cannot carry {message.body!r}: {error}.") from None
+        if type(copy.body) is not type(message.body):
+            kind = type(message.body).__name__
+            raise InterfaceError(f"two classes are named {kind}. Define it once, and start again.")
+        original = None
+        if (sender, receiver) != (message.sender, message.receiver):
+            original = copy
+            copy = replace(copy, sender=sender, receiver=receiver)
+        copies = self._count_copies(receiver)
+        for _ in range(max(1, copies)):
+            packet = Packet(next(self._packet_numbers), copy, data, original=original)
+            packet.due_ms = self.now_ms + self._latencies.randint(*self.sources.latency_ms)
+            packet.is_planned = self.copies is not None and copies > 0
+            packet.is_dropped = not copies
+            self.sent.append(packet)
+            self.machines[name].activity.add_send(packet.number)
+            if copies and self._can_arrive(packet):
+                self.pending.append(packet)
+            else:
+                self.lost.append(packet)
+
+    def _ends_of(self, message: Any, name: str) -> tuple[str, str]:  # noqa: ANN401 (a student's class)
+        """The machines between which a member's message travels."""
+        rosters = self.rosters
+        if self.sources.is_whole:  # it may write to a new member before anyone has looked at it
+            rosters.notice(name, self.machines[name].member.roster)
+            self._add_machines()
+        return rosters.translate(name, message.sender), rosters.translate(name, message.receiver)
+
+    def _count_copies(self, receiver: str) -> int:
+        if self.copies is None:
+            return 1
+        for position, (name, _) in enumerate(self.copies):
+            if name == receiver:
+                return self.copies.pop(position)[1]
+        return 0
+
+    def trace(self, member: object, verb: str, subject: object) -> None:
+        """Call the hooks. Their errors are not the member's, so they do not stop it."""
+        if not self.hooks or self.hook_error or not current_machine.get().is_caller_alive():
+            return
+        with self.guard.watching(None):
+            try:
+                for hook in self.hooks:
+                    hook(member, verb, subject)
+            except BaseException as error:  # the caller's thread raises it again
+                self.hook_error = error
+
+    def disconnect(self, name: str) -> None:
+        """Forget what was waiting for a member that has gone down."""
+        for item in list(self.pending):
+            if isinstance(item, Gate) and item.name == name:
+                self.pending.remove(item)
+                item.opened.set()
+            elif isinstance(item, Packet) and item.message.receiver == name and not item.is_planned:
+                self._lose(item)
+        for request in self.requests:
+            if request.name == name and request.response.state == "waiting":
+                request.response = CONNECTION_LOST
+
+    def _lose(self, packet: Packet) -> None:
+        self.pending.remove(packet)
+        self.lost.append(packet)
+
+    def _can_arrive(self, packet: Packet) -> bool:
+        message = packet.message
+        is_cut = {message.sender, message.receiver} in self.cut_links
+        return not is_cut and self.machines[message.receiver].member is not None
