@@ -1,9 +1,13 @@
 """What chapter 17 says about each planted bug: which test finds it, and which tests miss it."""
 
 import ast
+import os
+import re
 import shlex
+import signal
 from contextlib import closing
 from pathlib import Path
+from urllib.request import Request, urlopen
 
 import pytest
 
@@ -16,7 +20,7 @@ from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
 from learnetcd_lessons.grading import folder, my_etcd
-from tests.support.waiting import wait_until
+from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.test_v3_store import find_difference
 
 TEXT = " ".join(chapter_by_number(17).text("lesson.md").split())
@@ -129,24 +133,28 @@ def test_the_whole_check_prints_the_difference_that_the_chapter_quotes(capsys):
 
 
 def test_the_whole_check_finds_no_violation_in_the_last_bug(capsys):
-    run("learnetcd lesson plant refused_connection")
+    run("learnetcd lesson plant broken_connection")
     assert run("learnetcd check tiny buggy") == 0
     assert "50 runs with lost messages, partitions and crashes: no" in capsys.readouterr().out
 
 
 @pytest.mark.outside
 def test_killing_a_real_follower_brings_down_the_leader(tmp_path):
-    run("learnetcd lesson plant refused_connection")
+    run("learnetcd lesson plant broken_connection")
+    broken = re.compile("RemoteProtocolError|BrokenResourceError")
     with closing(TinyMembers(BUGGY, tmp_path, v3=True)) as members:
         log = members.processes.log
-        refused = "error: all attempts to connect to"
         members.start()
-        # A member that campaigns before its peers listen meets the same bug even sooner.
-        wait_until(lambda: any("becomes leader" in log(n) or refused in log(n) for n in NAMES))
-        *_, follower = sorted(NAMES, key=lambda name: "becomes leader" not in log(name))
+        wait_until(lambda: any("becomes leader" in log(name) for name in NAMES))
+        leader, _, follower = sorted(NAMES, key=lambda name: "becomes leader" not in log(name))
+        # An idle connection is closed. One to a stopped process stays open, as in a busy cluster.
+        wait_until(lambda: "serves clients" in log(follower))
+        os.kill(int(re.search(r"process (\d+)", log(follower))[1]), signal.SIGSTOP)
+        url = re.search(r"http://\S+", log(leader))[0]
+        urlopen(Request(f"{url}/v2/keys/x", b"value=1", method="PUT"), timeout=TIMEOUT_S).close()
         members.processes.kill(follower)
-        wait_until(lambda: any(refused in error for error in members.collect_exits().values()))
-    assert refused in TEXT
+        wait_until(lambda: any(map(broken.search, members.collect_exits().values())))
+    assert all(name in TEXT for name in broken.pattern.split("|"))
 
 
 def test_a_bug_is_planted_beside_the_learners_methods_and_changes_none_of_their_files(tmp_path):

@@ -7,6 +7,6 @@ Each folder imports only those above it:
     loading/   reads a folder, finds its edits, and executes it in private modules
 
 Modules, in reading order: `state`, `rosters`, `read_rounds`, `recovery`, `activity`, `machine`,
-`inbox`, `tasks`, `client`; the other clients, `v3_client`, `etcdctl` and `operations`; `safety`,
-`world`; and its thread, `instrument` and `host`.
+`inbox`, `senders`, `tasks`, `client`; the other clients, `v3_client`, `etcdctl` and `operations`;
+`safety`, `world`; and its thread, `instrument` and `host`.
 """

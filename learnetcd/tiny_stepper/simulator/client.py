@@ -227,8 +227,8 @@ async def serve_message(machine: Machine, packet: Packet) -> None:
         world.has_accepted_message = True
     elif not world.has_accepted_message:
         raise OtherDesignError(
-            "its server rejects the simulator's `POST /raft`.\nThe simulator does not run your "
-            f"`send_to_peer`. The response was: {_read_body(http).decode(errors='replace').strip()}"
+            "its server rejects the simulator's `POST /raft`.\nThe simulator delivers messages "
+            f"itself. The response was: {_read_body(http).decode(errors='replace').strip()}"
         )
 
 

@@ -21,6 +21,7 @@ from learnetcd.tiny_stepper.simulator.loading.modules import Modules, client_url
 from learnetcd.tiny_stepper.simulator.outside.log_handlers import LogHandlers
 from learnetcd.tiny_stepper.simulator.read_rounds import rounds_of
 from learnetcd.tiny_stepper.simulator.recovery import Recovery
+from learnetcd.tiny_stepper.simulator.senders import Senders
 from learnetcd.tiny_stepper.simulator.state import State, state_in_memory, with_keyspace, with_tree
 from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Disk, current_disk
 from learnetcd.tiny_stepper.simulator.system.hiding import hidden
@@ -91,6 +92,7 @@ class Machine:
         """When its loop last took an input, or else when it started."""
         self.has_run = False
         self.log_handlers = LogHandlers()
+        self.senders = Senders(self)
         self._has_left = False
         self._nursery = world.nursery
         self._context = copy_context()
@@ -105,6 +107,7 @@ class Machine:
         self.failure = None
         self.last_input_ms = self.world.now_ms
         self.log_handlers = LogHandlers()
+        self.senders = Senders(self)
         self._context.run(current_machine.set, self)
         self._context.run(current_disk.set, self.disk)
         self._context.run(fsync_delay.set, partial(self.wait_at, "fsync"))

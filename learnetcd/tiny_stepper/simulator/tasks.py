@@ -22,6 +22,7 @@ NAMES_BY_FUNCTION = {
     ".v3.client.serve_call": CLIENT_HANDLER,
     ".v3.client.serve_watch": "watch stream",
     ".simulation.client.serve_message": "peer handler",
+    ".Senders._send_to_peer": "peer sender",
     ".Member.run_timer": "timer",
 }
 

@@ -388,6 +388,8 @@ class World:
                 self.pending.append(packet)
             else:
                 self.lost.append(packet)
+                if copies and self.sources.has_own_sender:
+                    self.machines[name].senders.send(receiver, message)
 
     def _ends_of(self, message: Any, name: str) -> tuple[str, str]:  # noqa: ANN401 (a student's class)
         """The machines between which a member's message travels."""

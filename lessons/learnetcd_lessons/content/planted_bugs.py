@@ -70,10 +70,10 @@ request_id = """,
     "create_revision": PlantedBug(
         "v3/store", "(old.version + 1, old.create_revision)", "(old.version + 1, revision)", _CHECK
     ),
-    "refused_connection": PlantedBug(
+    "broken_connection": PlantedBug(
         "server",
-        "suppress(OSError, trio.BrokenResourceError, trio.TooSlowError,",
-        "suppress(trio.BrokenResourceError, trio.TooSlowError,",
+        "suppress(OSError, trio.BrokenResourceError, trio.TooSlowError, h11.ProtocolError)",
+        "suppress(OSError, trio.TooSlowError)",
         f"python -m {BUGGY_FOLDER} --v3",
     ),
     "blind_txn": PlantedBug(

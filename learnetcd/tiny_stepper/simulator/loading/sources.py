@@ -110,6 +110,15 @@ class Sources:
         is_copy = any(FOLDER not in Path(path).parents for path in self.paths.values())
         return not (is_copy or self.edited or self.raft or self.member)
 
+    @cached_property
+    def has_own_sender(self) -> bool:
+        """Whether a message that cannot arrive goes to `send_to_peer`. Ours would only drop it.
+
+        One that connects in another way than ours is not run, because it might use a real socket.
+        """
+        text = self.texts[self.paths["server"]]
+        return text != released_texts()["server.py"] and "trio.open_tcp_stream(" in text
+
     def line(self, path: str, number: int) -> str:
         """One line, without its indentation and its comment."""
         lines = parse_source(self.texts[path]).lines[number - 1 : number]

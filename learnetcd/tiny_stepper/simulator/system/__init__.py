@@ -5,5 +5,5 @@ Any other call that would reach the real machine raises `Unsupported`, so that t
 the blame instead of the student.
 
 Modules, in reading order: `unsupported`, `hiding`, `disk`, `calls`, `routing`, `real_files`,
-`files`, `paths`, `threads`, `stand_ins`.
+`files`, `paths`, `threads`, `sockets`, `stand_ins`.
 """

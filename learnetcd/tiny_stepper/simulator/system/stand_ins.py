@@ -14,7 +14,14 @@ from uuid import UUID
 import trio
 
 from learnetcd.tiny_stepper.drawing.frames.tree_labels import EPOCH_S
-from learnetcd.tiny_stepper.simulator.system import calls, files, paths, real_files, threads
+from learnetcd.tiny_stepper.simulator.system import (
+    calls,
+    files,
+    paths,
+    real_files,
+    sockets,
+    threads,
+)
 from learnetcd.tiny_stepper.simulator.system.hiding import unless_hidden
 from learnetcd.tiny_stepper.simulator.system.routing import routed
 from learnetcd.tiny_stepper.simulator.system.unsupported import Unsupported, unsupported
@@ -241,6 +248,10 @@ REPLACEMENTS: dict[str, Mapping[str, object]] = {
         "sleep": threads.sleep,
         "time": lambda: EPOCH_S + trio.current_time(),
     },
-    "trio": {"open_file": threads.open_async_file, "wrap_file": threads.AsyncFile},
+    "trio": {
+        "open_file": threads.open_async_file,
+        "open_tcp_stream": sockets.open_tcp_stream,
+        "wrap_file": threads.AsyncFile,
+    },
     "trio.to_thread": {"run_sync": threads.run_sync},
 }
