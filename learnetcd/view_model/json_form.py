@@ -35,7 +35,7 @@ _SOURCE_FIELDS: dict[type, tuple[str, ...]] = {
     Tile: ("is_forgotten",),
     Message: ("entry_indexes", "purpose"),
     Meter: ("voters", "verdict", "coming"),
-    Stores: ("key_count",),
+    Stores: ("key_count", "api"),
     board.BoardRow: ("holds", "shows_image"),
     board.CountdownRing: ("measures",),
     board.Tile: ("verb",),

@@ -87,7 +87,7 @@ def test_a_watch_prints_each_event_also_in_a_saved_run(tmp_path):
     run = typed("watch -r --forever /; mkdir /pot; mk --in-order /pot 1; set /tea 2").run
     write_run(run, tmp_path / "tea.run")
     saved = read_run(tmp_path / "tea.run")
-    assert saved.version == "4"  # which earlier releases refuse
+    assert saved.version == "5"  # which earlier releases refuse
     again = open_run(**saved.settings)
     assert not saved.play(again)
     lines = ["[create] /pot/00000000000000000002", "1", "[set] /tea", "2"]
@@ -148,17 +148,6 @@ def test_a_leaders_removal_names_the_catch_up_and_the_successor():
     assert "S1 appends a catch-up read" in captions
     assert "commits the catch-up read" in captions
     assert "tells S1 that S1 has been removed" in captions
-
-
-def test_a_run_moves_to_v3_only_if_it_has_not_written_through_v2():
-    watcher = Watcher(None, size=1, layers=True)
-    typed("watch tea", watcher.run)
-    watcher.use_v3()
-    assert watcher.run.moment.requests[0].v3
-    watcher = Watcher(None, size=1, layers=True)
-    typed("set tea 1", watcher.run)
-    with pytest.raises(UserError, match="v2"):
-        watcher.use_v3()
 
 
 def test_a_key_that_goes_with_its_directory_is_an_event_and_no_stale_read():

@@ -154,7 +154,7 @@ def test_a_command_continues_a_v2_run_on_v3_and_txn_asks_for_its_parts():
         await user.type("$", "put x", "enter")
         assert "a key and a value" in user.screen
         await user.type("escape")
-        assert not watcher.run.sources.is_v3
+        assert not watcher.run.sources.is_whole
         await user.type("$", "txn", "enter", 'mod("x") = "1"', "enter", "enter")
         assert "success requests" in user.screen
         await user.type("put x 2", "enter", "enter", "enter")
@@ -187,15 +187,15 @@ def test_an_edit_of_v3_leads_to_v3(tmp_path):
     assert has_v3_edit(tmp_path)
     watcher.catch_up()
     assert "v3" in watcher.poll()
-    assert watcher.run.moment.states["S1"].versions == {"x": 11}
+    assert watcher.run.moment.states["S1"].keys_of(v3=True).versions == {"x": 11}
 
 
-def test_a_saved_v3_run_has_version_3_and_is_checked(tmp_path):
+def test_a_saved_v3_run_has_version_5_and_is_checked(tmp_path):
     run = open_run(v3=True, size=1)
     run.perform(v3_command(api.Put("x", "1"), "S1"))
     path = tmp_path / "a.run"
     write_run(run, path)
-    assert path.read_text().startswith("learnetcd tiny run 3\n")
+    assert path.read_text().startswith("learnetcd tiny run 5\n")
     saved = read_run(path)
     reopened = open_run(**saved.settings)
     assert saved.play(reopened) == ""
@@ -236,5 +236,5 @@ def test_an_edit_of_a_file_beside_the_core_leads_to_whole_members(name, is_v3, t
     assert has_v3_edit(tmp_path) == is_v3
     watcher.catch_up()
     assert f"You have edited {name}" in watcher.poll()
-    assert (watcher.run.sources.is_v3, watcher.run.sources.has_layers) == (is_v3, not is_v3)
-    assert watcher.run.moment.states["S1"].store == {"x": "1"}
+    assert (watcher.run.sources.is_whole, watcher.run.moment.uses_v3) == (True, is_v3)
+    assert watcher.run.moment.states["S1"].keys_of(v3=is_v3).values == {"x": "1"}

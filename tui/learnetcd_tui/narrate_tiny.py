@@ -161,7 +161,7 @@ class Narrator:
 
         if not command:
             raise UserError("Expected an etcdctl command after $, as in: $ put x 1")
-        is_v3 = self._tiny.player.controller.run.sources.is_v3
+        is_v3 = self._tiny.player.controller.run.moment.uses_v3
         parse = partial(prompt.parse_input, prefers_v2=not is_v3)
         typed = parse(command)
         for part in prompt.TXN_PARTS if typed.open_txn is not None else ():

@@ -105,6 +105,16 @@ class Step:
         return [gate.request for gate in self.gates if gate.kind == "response" and gate.request]
 
     @property
+    def changed_keys(self) -> dict[str, bool]:
+        """The keys whose values have changed in either store, and whether each still exists."""
+        changed = {}
+        for v3 in (False, True) if self.old.keyspace != self.new.keyspace else (False,):
+            old, new = self.old.keys_of(v3=v3).values, self.new.keys_of(v3=v3).values
+            if old != new:
+                changed |= {key: key in new for key, _ in old.items() ^ new.items()}
+        return changed
+
+    @property
     def expired_lease(self) -> int:
         """A lease whose revocation a leader has appended by itself, or 0."""
         if self.cause != "tick":

@@ -334,7 +334,8 @@ def _writes(machine: Machine, read: Request) -> list[Request]:
     return [
         request
         for request in machine.world.requests[machine.world.forgotten :]
-        if request.method in ("PUT", "DELETE") and f"{read.path}/".startswith(f"{request.path}/")
+        if request.method in ("PUT", "DELETE") and not request.v3
+        if f"{read.path}/".startswith(f"{request.path}/")
     ]
 
 

@@ -22,7 +22,7 @@ from learnetcd.tiny_stepper.simulator.outside.log_handlers import LogHandlers
 from learnetcd.tiny_stepper.simulator.read_rounds import rounds_of
 from learnetcd.tiny_stepper.simulator.recovery import Recovery
 from learnetcd.tiny_stepper.simulator.senders import Senders
-from learnetcd.tiny_stepper.simulator.state import State, state_in_memory, with_keyspace, with_tree
+from learnetcd.tiny_stepper.simulator.state import State, state_in_memory, with_both_stores
 from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Disk, current_disk
 from learnetcd.tiny_stepper.simulator.system.hiding import hidden
 from learnetcd.tiny_stepper.simulator.system.threads import fsync_delay
@@ -148,7 +148,7 @@ class Machine:
                 with hidden(), guard.counting():
                     state = state_in_memory(self.name, self.member, saved)
                     if sources.is_whole:
-                        state = (with_keyspace if sources.is_v3 else with_tree)(state, self.member)
+                        state = with_both_stores(state, self.member)
                     state = state.sharing(self.state)
                 if sources.is_whole:
                     reads, leases = rounds_of(self.member, self.tasks)

@@ -1,6 +1,6 @@
 """Raft's guarantees: one leader in a term, no lost entry or vote, equal stores, no stale read."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import NamedTuple
 
 from learnetcd.tiny.raft import Entry
@@ -153,7 +153,17 @@ class Safety:
             return
         self._previous[name] = state
         first = self._applied.setdefault(index, state)
-        if first.store == state.store and first.versions == state.versions:
+        self._compare_keys(state, first, previous, v3=False)
+        if first.keyspace != state.keyspace:
+            self._compare_keys(state, first, previous, v3=True)
+
+    def _compare_keys(
+        self, state: State, first: State, previous: State | None, *, v3: bool
+    ) -> None:
+        name = state.name
+        index = state.applied_index
+        found, expected = state.keys_of(v3=v3), first.keys_of(v3=v3)
+        if (found.values, found.versions) == (expected.values, expected.versions):
             return
         if previous and previous.applied_index == index:
             reason = f"{name} changed its store without a log entry."
@@ -163,7 +173,8 @@ class Safety:
             reason = (
                 f"After entry {index}, {name}'s store differs from the one that {first.name} had."
             )
-        self._report(name, "state machine safety", reason + _first_difference(state, first))
+        reason += _first_difference(found.values, expected.values)
+        self._report(name, "state machine safety", reason)
 
     def _find_loss(self, index: int, states: Sequence[State]) -> tuple[Entry, str, str, str] | None:
         entry, term = self._committed[index]
@@ -190,12 +201,12 @@ class Safety:
             self.violations.append(Violation(member, invariant, reason))
 
 
-def _first_difference(state: State, expected: State) -> str:
+def _first_difference(store: Mapping[str, str], expected: Mapping[str, str]) -> str:
     """A sentence about the first key in which two stores differ."""
-    for key in sorted(state.store.keys() | expected.store.keys()):
+    for key in sorted(store.keys() | expected.keys()):
         found, wanted = (
-            pair_label(key, one.store[key]) if key in one.store else f"no {key_label(key)}"
-            for one in (state, expected)
+            pair_label(key, one[key]) if key in one else f"no {key_label(key)}"
+            for one in (store, expected)
         )
         if found != wanted:
             return f" It has {found}, but should have {wanted}."

@@ -72,6 +72,16 @@ class StalledLoop(NamedTuple):
     is_own_inbox: bool
 
 
+class StoreKeys(NamedTuple):
+    """What both stores have. Where v2 counts an index, v3 counts a revision."""
+
+    values: Mapping[str, str]
+    versions: Mapping[str, object]
+    """When each key was last modified."""
+    changes: object
+    """How many changes the store has counted, if it counts them."""
+
+
 @dataclass(frozen=True)
 class State:
     """One member. Two states are equal if nothing but a timer or a count has changed."""
@@ -90,6 +100,7 @@ class State:
     commit_index: int = 0
     applied_index: int = 0
     store: dict[str, str] = field(default_factory=dict)
+    """The keys of the v2 API."""
     versions: dict[str, object] = field(default_factory=dict, compare=False)
     """The `modified_index` of each key, which a compare-and-swap depends on."""
     directories: frozenset[str] | None = None
@@ -109,7 +120,7 @@ class State:
     """The votes or copies that it requires, if that is not a majority."""
     stall: StalledLoop | None = field(default=None, compare=False)
     keyspace: Keyspace | None = None
-    """Its v3 store. If it has one, `store` and `versions` are about that."""
+    """Its v3 store, which shares no keys with `store`. The core has none."""
     watchers: tuple[int, ...] = field(default=(), compare=False)
     """The `next_revision` of each of its v3 watchers."""
     read_round: ReadRound | None = field(default=None, compare=False)
@@ -134,6 +145,17 @@ class State:
     def is_up(self) -> bool:
         """Whether it is running."""
         return self.role != "down"
+
+    def keys_of(self, *, v3: bool) -> StoreKeys:
+        """The keys of one of its two stores."""
+        if not v3:
+            return StoreKeys(self.store, self.versions, self.store_index)
+        if self.keyspace is None:
+            return StoreKeys({}, {}, None)
+        current = {text_of(key): version for key, version in self.keyspace.current.items()}
+        values = {key: text_of(version.value) for key, version in current.items()}
+        revisions = {key: version.revision for key, version in current.items()}
+        return StoreKeys(values, revisions, self.keyspace.revision)
 
     def sharing(self, earlier: State) -> State:
         """The same state, with the earlier one's log and store if they have not changed."""
@@ -201,23 +223,9 @@ def state_in_memory(name: str, member: Any, saved: State | None) -> State:  # no
     )
 
 
-def with_keyspace(state: State, member: Any) -> State:  # noqa: ANN401 (a copy's class)
-    """Put a whole member's v3 store in place of its v2 keys."""
+def with_both_stores(state: State, member: Any) -> State:  # noqa: ANN401 (a copy's class)
+    """Add a whole member's directories, its deadlines and its v3 store."""
     clocks = member.leases.clocks  # only a leader has them
-    keyspace = Keyspace.of(member.v3, clocks and clocks.renewed_at)
-    current = {text_of(key): version for key, version in keyspace.current.items()}
-    return replace(
-        state,
-        keyspace=keyspace,
-        watchers=watcher_positions(member),
-        store={key: text_of(version.value) for key, version in current.items()},
-        versions={key: version.revision for key, version in current.items()},
-        store_index=keyspace.revision,
-    )
-
-
-def with_tree(state: State, member: Any) -> State:  # noqa: ANN401 (a copy's class)
-    """Add a whole member's directories and deadlines."""
     directories = {
         path.removeprefix("/"): node.modified_index
         for path, node in member.store.nodes.items()
@@ -227,8 +235,14 @@ def with_tree(state: State, member: Any) -> State:  # noqa: ANN401 (a copy's cla
         path.removeprefix("/"): run_time_ms(deadline)
         for path, deadline in member.store.tree.deadlines.by_key.items()
     }
-    state = replace(state, versions=state.versions | directories)
-    return replace(state, directories=frozenset(directories), deadlines_ms=deadlines_ms)
+    return replace(
+        state,
+        versions=state.versions | directories,
+        directories=frozenset(directories),
+        deadlines_ms=deadlines_ms,
+        keyspace=Keyspace.of(member.v3, clocks and clocks.renewed_at),
+        watchers=watcher_positions(member),
+    )
 
 
 def changes_after(store: Any, index: int) -> list[Change]:  # noqa: ANN401 (a student's class)

@@ -53,7 +53,7 @@ async def serve_call(machine: Machine, request: Request) -> None:
     if has_id and not machine.world.sources.recording:
         # In a saved run, the member had drawn this ID. Its later timeouts must stay as they were.
         machine.random.randrange(1, 2**63)
-    responses = (earlier.response for earlier in machine.world.requests)
+    responses = (earlier.response for earlier in machine.world.requests[machine.world.forgotten :])
     acknowledged = max((response.index for response in responses if response.v3), default=0)
     try:
         result = await machine.member.call(message)

@@ -135,6 +135,18 @@ class World:
         return {name: machine.state for name, machine in self.machines.items()}
 
     @property
+    def uses_v3(self) -> bool:
+        """Whether v3's store is the one that a client has last used, or else the one with keys."""
+        for request in reversed(self.requests):
+            if not request.operation:
+                return bool(request.v3)
+        keyspace = self.furthest.keyspace
+        has_v3_keys = bool(keyspace and keyspace.history)
+        if has_v3_keys != bool(self.furthest.store):  # from a backup
+            return has_v3_keys
+        return self.sources.prefers_v3
+
+    @property
     def packets(self) -> list[Packet]:
         """The messages in flight."""
         return [item for item in self.pending if isinstance(item, Packet)]

@@ -69,12 +69,15 @@ class Stores:
     rows: tuple[StoreRow, ...]
     key_count: int
     """How many keys there are, including those that are left out."""
+    api: str = ""
+    """`v2` or `v3`, if the members' other store has keys too."""
 
     @property
     def headings(self) -> tuple[str, ...]:
         """The heading, by the number of keys that a view shows."""
         hidden = (self.key_count - shown for shown in range(len(self.keys) + 1))
-        return tuple(f"Stores ({keys} hidden)" if keys else "Stores" for keys in hidden)
+        name = f"{self.api} stores" if self.api else "Stores"
+        return tuple(f"{name} ({keys} hidden)" if keys else name for keys in hidden)
 
     def cells_at(self, position: int) -> list[str]:
         """What the members have for one of the keys."""

@@ -77,18 +77,18 @@ def missing_attribute_error(owner: object, name: str, table: Mapping[str, str]) 
     return attribute_error(owner, name)
 
 
-def parse_types(given: Iterable[object], *, v3: bool, layers: bool) -> EventTypes:
+def parse_types(given: Iterable[object], *, is_whole: bool) -> EventTypes:
     """Reject the types of events that would never happen. None at all stands for every type."""
     types = parse_event_types(given)
     if types == ALL_EVENTS:
         return types
-    if events.MembershipChanged in types and not layers:
+    if events.MembershipChanged in types and not is_whole:
         raise UserError("MembershipChanged events need TinyCluster(layers=True).")
     if missing := sorted(kind.__name__ for kind in types - TINY_EVENTS):
         raise UserError(
             f"A TinyCluster has no {missing[0]} events, because the tiny edition has no "
             "pauses. Use learnetcd.Cluster."
         )
-    if not v3 and (missing := sorted(kind.__name__ for kind in types & V3_EVENTS)):
+    if not is_whole and (missing := sorted(kind.__name__ for kind in types & V3_EVENTS)):
         raise UserError(f"{missing[0]} events need the v3 API. Use TinyCluster(v3=True).")
     return types

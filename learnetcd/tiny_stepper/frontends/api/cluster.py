@@ -88,8 +88,8 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         a member takes a snapshot after that many entries instead of 1000. An election timeout is
         from n to 2n heartbeat intervals. The same seed and the same calls give the same run.
 
-        With `v3`, it has all the requests of `Cluster`. With `layers`, it has directories, TTLs,
-        changes of members, and backups.
+        With `layers` or `v3`, the members are whole: they have both stores, changes of members, and
+        backups. With `v3`, methods such as `put` use that API, and have all that `Cluster`'s have.
         """
         if isinstance(folder, int):  # as in `Cluster(5)`
             size = folder
@@ -174,12 +174,12 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     def etcdctl(self, line: str) -> str:
         """Run a v2 command such as `mkdir /a`, and return its output or raise `RequestError`.
 
-        It needs `layers=True`.
+        It needs whole members.
         """
         from learnetcd.tiny_stepper.runs.prompt.commands import parse_one  # lazy: see there
 
         command, _ = parse_one(arguments.text("A command", line), prefers_v2=True)
-        if not (self._run.sources.has_layers and isinstance(command, Command)):
+        if not (self._run.sources.is_whole and isinstance(command, Command)):
             raise UserError(
                 "etcdctl() takes v2's commands, on a TinyCluster(layers=True). "
                 "For v3, use methods such as put()."
@@ -201,13 +201,13 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         """Return a `learnetcd.client.v3.Client` for `run_program`, which tries `member` first.
 
         It also has `pause()`, `resume()` and `crash()`, and `isolate`, `cut` and `heal` accept it.
-        `back` does not undo these faults. It needs `v3=True`.
+        `back` does not undo these faults. It needs whole members.
         """
         from learnetcd.tiny_stepper.frontends.api.programs import (
             TinyClient,  # lazy: etcd's messages
         )
 
-        if not self._run.sources.is_v3:
+        if not self._run.sources.is_whole:
             raise UserError("A client needs the v3 API. Use TinyCluster(v3=True).")
         first = self[member or "S1"]
         members = [first, *(other for other in self if other != first)]
@@ -316,7 +316,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         """Add a member, and return it once the leader has applied the change.
 
         With `start=False`, it is down until you call its `restart`, like one with a mistyped URL.
-        All members must be up. It needs `layers=True`.
+        All members must be up. It needs whole members.
         """
         name = f"S{len(self.members) + 1}"
         self._operate("member add", name, peer_url(name))
@@ -326,7 +326,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
 
     @corrects_guesses
     def remove_member(self, member: TinyMember | str) -> None:
-        """Remove a member, and shut it down. It remains in `members`. It needs `layers=True`."""
+        """Remove a member, and shut it down. It remains in `members`. It needs whole members."""
         removed = self[member]
         if removed.name not in newest_roster(self._run.moment.states):
             raise RequestRejectedError(f"{removed} does not belong to the cluster.")
@@ -335,7 +335,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
             removed.crash()
 
     def backup(self) -> str:
-        """Return a backup with all acknowledged writes, for `restore`. It needs `layers=True`."""
+        """Return a backup with all acknowledged writes, for `restore`. It needs whole members."""
         return self._operate("backup").value or ""
 
     def restore(self, backup: str) -> None:
@@ -365,11 +365,11 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         )
 
     def show(self, picture: str | None = None) -> None:
-        """Display the player in a notebook, with the picture `raft` or, with v3, `store`.
+        """Display the player in a notebook, with the picture `raft` or, for v3's keys, `store`.
 
         Outside a notebook, print the members and their logs.
         """
-        pictures = (RAFT, DATA) if self._run.sources.is_v3 else (RAFT,)
+        pictures = (RAFT, DATA) if self._run.sources.is_whole else (RAFT,)
         if picture is not None and arguments.text("A picture", picture) not in pictures:
             raise unknown_name_error("picture", picture, pictures)
         if not hasattr(notebook.running_shell(), "kernel"):
@@ -392,7 +392,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         self._hooks = TinyHooks(run)
         self._program: TinyProgram | None = None
         self._clients: dict[str, TinyClient] = {}
-        if run.sources.is_v3:
+        if run.sources.prefers_v3:
             from learnetcd.tiny_stepper.frontends.api.v3 import V3Api  # lazy: etcd's messages
 
             self._api = V3Api()
@@ -426,7 +426,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         return request._latest.response
 
     def _require_layers(self) -> None:
-        if not self._run.sources.has_layers:
+        if not self._run.sources.is_whole:
             raise UserError("Changes of members and backups need TinyCluster(layers=True).")
 
     def _choose_member(self) -> TinyMember:
@@ -445,7 +445,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
 
     def _notify_watchers(self) -> None:
         """In `Cluster`, a store's change and what is sent to its clients are a single step."""
-        if self._run.sources.is_v3 and not self._hooks.is_calling:
+        if self._run.moment.uses_v3 and not self._hooks.is_calling:
             failure = "The watchers were not notified"
             self._settle(lambda: self._run.moment.next_gate != "response", failure)
 
@@ -516,7 +516,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     # -- events -----------------------------------------------------------------------------------
 
     def _parse_event_types(self, given: Iterable[object]) -> EventTypes:
-        return parse_types(given, v3=self._run.sources.is_v3, layers=self._run.sources.has_layers)
+        return parse_types(given, is_whole=self._run.sources.is_whole)
 
     def _add_hook(self, hook: Hook) -> None:
         self._hooks.add(hook)

@@ -25,7 +25,7 @@ from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.narration.events.entries import decode_entry
 from learnetcd.tiny_stepper.narration.events.recorded import MemberName, RequestId, SentMessage
 from learnetcd.tiny_stepper.simulator.rosters import REMOVED
-from learnetcd.tiny_stepper.simulator.state import State
+from learnetcd.tiny_stepper.simulator.state import State, StoreKeys
 
 if TYPE_CHECKING:
     from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
@@ -104,13 +104,14 @@ class TinyMember(TinyClientMethods, CommonMember):
         durable_index = min(log.last_index, state.durable.last_index)
         if conflict := log.first_conflict(state.durable):  # the disk has entries of an old leader
             durable_index = conflict - 1
+        revision = self._keys.changes
         return Indexes(
             last=log.last_index,
             durable=durable_index,
             snapshot=log.snapshot.index,
             commit=state.commit_index,
             applied=state.applied_index,
-            revision=state.store_index if isinstance(state.store_index, int) else 0,
+            revision=revision if isinstance(revision, int) else 0,
         )
 
     def _entries(self, first: int, last: int) -> list[Entry]:
@@ -130,7 +131,12 @@ class TinyMember(TinyClientMethods, CommonMember):
         }
 
     def _copy_store(self) -> dict[str, str]:
-        return dict(self._state.store)
+        return dict(self._keys.values)
+
+    @property
+    def _keys(self) -> StoreKeys:
+        """Those that `put` and `get` see."""
+        return self._state.keys_of(v3=self._cluster._run.sources.prefers_v3)
 
     if not TYPE_CHECKING:  # a type checker that saw this would accept any attribute
 

@@ -52,7 +52,7 @@ class Store(NamedTuple):
 
 def is_linearizable(moments: Sequence[Moment], key: str | None) -> bool:
     """Judge all responses, or those that involve a key."""
-    if any(state.store for state in moments[0].states.values()):
+    if any(state.keys_of(v3=True).values for state in moments[0].states.values()):
         raise UserError("Cannot check a replay, because its keys were written outside this run.")
     requests = moments[-1].requests
     if any("ttl" in one.options and status_of(one) != "rejected" for one in requests):

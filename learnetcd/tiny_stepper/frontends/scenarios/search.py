@@ -181,7 +181,7 @@ class Search:
             from learnetcd.tiny_stepper.frontends.scenarios.v3.random_runs import StoreComparison
 
             self.progress = "random v3 requests"
-            comparison = StoreComparison(replace(sources, is_v3=True, has_layers=False), copy)
+            comparison = StoreComparison(replace(sources, prefers_v3=True), copy)
             yield from comparison.play()
             yield from self._open(comparison.found)
             self.problem = comparison.problem or self.problem
@@ -205,7 +205,8 @@ class Search:
             self.progress = f"{number} of {len(scenarios)}"
             self._tried += 1
             with suppress(UserError):  # like a skipped scenario, it neither passes nor fails
-                code = replace(sources, is_v3=scenario.v3, has_layers=scenario.layers)
+                is_whole = scenario.v3 or scenario.layers
+                code = replace(sources, is_whole=is_whole, prefers_v3=scenario.v3)
                 trial = Trial.unwatched(scenario, code)
                 yield from trial.play()
                 self._passed += trial.verdict.outcome == "passed"

@@ -34,11 +34,12 @@ class Details:
     files: tuple[FileState, ...]
     tasks: tuple[str, ...]
     now_ms: int
+    uses_v3: bool
 
     def __getitem__(self, topic: Topic) -> list[str]:
         match topic:
             case "store":
-                return _store(self.state, self.now_ms)
+                return _store(self.state, self.now_ms, uses_v3=self.uses_v3)
             case "disk":
                 return _disk(self.files)
             case "tasks":
@@ -48,17 +49,16 @@ class Details:
 def details_of(machine: Machine) -> Details:
     """Describe a member as it is now."""
     tasks = tuple(map(sys.intern, _tasks(machine)))  # most steps repeat the same lines
-    return Details(machine.state, tuple(machine.disk.files()), tasks, machine.world.now_ms)
+    world = machine.world
+    return Details(machine.state, tuple(machine.disk.files()), tasks, world.now_ms, world.uses_v3)
 
 
-def _store(state: State, now_ms: int) -> list[str]:
+def _store(state: State, now_ms: int, *, uses_v3: bool) -> list[str]:
     if not state.is_up:
         return [f"{state.name} is down, and its store was only in memory."]
     pairs = [f"{key} = {value}" for key, value in sorted(state.store.items())]
     if state.keyspace:
-        pairs = list(_v3_store(state, state.keyspace))
-    elif state.directories is not None:
-        pairs = list(_tree(state, state.directories, now_ms))
+        pairs = _both_stores(state, state.keyspace, now_ms, uses_v3=uses_v3)
     unapplied = [entry for entry in state.log.entries if entry.index > state.applied_index]
     if writes_among(unapplied):  # after a restart, the store alone would look like data loss
         entries = describe_entries(unapplied[0].index, unapplied[-1].index)
@@ -69,9 +69,23 @@ def _store(state: State, now_ms: int) -> list[str]:
     return pairs or ["No keys."]
 
 
-def _tree(state: State, directories: frozenset[str], now_ms: int) -> Iterator[str]:
+def _both_stores(state: State, keyspace: Keyspace, now_ms: int, *, uses_v3: bool) -> list[str]:
+    """The store that is in use, and then the other unless that is empty."""
+    v2 = list(_tree(state, now_ms))
+    v3 = list(_v3_store(state, keyspace))
+    has_v3 = keyspace.revision > 1 or keyspace.leases or state.watchers
+    if uses_v3 and not v2:
+        return v3
+    if not (uses_v3 or has_v3):
+        return v2
+    v2 = ["The v2 store:", *(f"  {line}" for line in v2 or ["No keys."])]
+    v3 = ["The v3 store:", *(f"  {line}" for line in v3)]
+    return v3 + v2 if uses_v3 else v2 + v3
+
+
+def _tree(state: State, now_ms: int) -> Iterator[str]:
     """Each name below its directory. A directory that the core has only implied is shown too."""
-    paths = {PurePosixPath(path) for path in (*state.store, *directories)}
+    paths = {PurePosixPath(path) for path in (*state.store, *(state.directories or ()))}
     paths |= {parent for path in paths for parent in path.parents[:-1]}
     for path in sorted(paths):
         value = state.store.get(str(path))
@@ -85,8 +99,9 @@ def _tree(state: State, directories: frozenset[str], now_ms: int) -> Iterator[st
 def _v3_store(state: State, store: Keyspace) -> Iterator[str]:
     compacted = f", compacted at {store.compacted}" if store.compacted else ""
     yield f"Revision {store.revision}{compacted}, with {count(len(store.history), 'version')}."
-    for key, value in sorted(state.store.items()):
-        yield f"{key} = {value}  (revision {state.versions[key]})"
+    keys = state.keys_of(v3=True)
+    for key, value in sorted(keys.values.items()):
+        yield f"{key} = {value}  (revision {keys.versions[key]})"
     for id_, lease in store.leases.items():
         yield f"lease {id_:016x}: TTL {lease.ttl_s} s"
     for revision in state.watchers:

@@ -77,7 +77,7 @@ def draw(
     return replace(
         frame,
         empty_meter=None if has_led else empty_meter(len(voters), quorum),
-        voters=(("", voters),) if world.sources.has_layers else (),
+        voters=(("", voters),) if world.sources.is_whole else (),
         links=tuple(links),
         groups=_groups(world),
         violation=world.safety.violation,

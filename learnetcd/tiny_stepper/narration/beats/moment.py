@@ -141,6 +141,8 @@ class Moment:
     """What a round says about its step, if not its caption."""
     wire: Mapping[str, tuple[Any, bytes]] = field(default_factory=dict)
     """Each message in flight with its bytes, even a routine one, by its ID."""
+    uses_v3: bool = False
+    """Whether v3's store is the one that a view shows, and that the user's next put goes to."""
 
     @cached_property
     def stop(self) -> model.Stop:

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace
+from functools import partial
 from math import ceil
 from posixpath import dirname
 
@@ -62,14 +63,23 @@ def _stores(world: World) -> Stores | None:
     newest = world.furthest
     if newest.applied_index and newest.store_index is None and not newest.store:
         return None  # a student's store may keep its keys where we cannot find them
+    v3 = world.uses_v3
+    contents = _v3_contents if v3 else partial(_contents, now_ms=world.now_ms)
     members = {
-        IDS[state.name]: _contents(state, world.now_ms) if state.is_up or state.is_new else None
+        IDS[state.name]: contents(state) if state.is_up or state.is_new else None
         for state in world.states.values()
     }
-    revisions = {
-        _encode(key): index for key, index in newest.versions.items() if isinstance(index, int)
-    }
-    return compare_stores(members, _contents(newest, world.now_ms), revisions)
+    versions = newest.keys_of(v3=v3).versions
+    revisions = {_encode(key): index for key, index in versions.items() if isinstance(index, int)}
+    stores = compare_stores(members, contents(newest), revisions)
+    if stores and newest.keyspace and newest.keys_of(v3=not v3).versions:
+        return replace(stores, api="v3" if v3 else "v2")
+    return stores
+
+
+def _v3_contents(state: State) -> Contents:
+    values = {_encode(key): _encode(value) for key, value in state.keys_of(v3=True).values.items()}
+    return Contents(values, len(values), state.applied_index)
 
 
 def _contents(state: State, now_ms: int) -> Contents:

@@ -132,7 +132,7 @@ class Recorder(Stepper):
             is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
             note=_server_note(world),
             landmarks=_landmarks(step),
-            events=tuple(events_of(step, self._id, v3=world.sources.is_v3)),
+            events=tuple(events_of(step, self._id)),
             cut_links=frozenset(world.cut_links),
             outline=None,
             requests=tuple(
@@ -143,6 +143,7 @@ class Recorder(Stepper):
             next_gate=upcoming.kind if isinstance(upcoming, Gate) else "",
             wire={self._id(packet): (packet.message, packet.data) for packet in world.packets},
             syncing=frozenset(name for name in machines if world.gates(name, "fsync")),
+            uses_v3=world.uses_v3,
         )
 
     async def repeat(self, moment: Moment, *, records_calls: bool) -> None:
@@ -529,7 +530,9 @@ def _has_only_routine(world: World) -> bool:
         return False
     if all(state.timer for state in running):  # no member leads
         is_waiting = any(request.response.state == "waiting" for request in world.requests)
-        return not (world.pending or is_waiting or world.sources.has_layers)
+        # A member that joins or leaves has timers of its own.
+        has_changed = any(state.roster_changes for state in world.states.values())
+        return not (world.pending or is_waiting or has_changed)
     if not _is_healthy(world) or _has_lease_due(world, ticks=1):
         return False
     if _time_to_expiry_ms(world) <= world.tick_ms:

@@ -7,7 +7,7 @@ from itertools import permutations
 from learnetcd.hooks.entry import Change
 from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
 from learnetcd.tiny_stepper.drawing.frames.journal import Journal, Status
-from learnetcd.tiny_stepper.drawing.frames.v3_labels import skips_log, text_of
+from learnetcd.tiny_stepper.drawing.frames.v3_labels import skips_log
 from learnetcd.tiny_stepper.narration.beats import frames
 from learnetcd.tiny_stepper.narration.beats.routine import classify
 from learnetcd.tiny_stepper.narration.step import Step
@@ -106,15 +106,7 @@ class Stepper:
             new_index = step.after[name].store_index
             if not (isinstance(old_index, int) and isinstance(new_index, int)):
                 continue
-            if (old := step.before[name].keyspace) and (new := step.after[name].keyspace):
-                yield (
-                    name,
-                    [
-                        Change(text_of(key), value and text_of(value), revision)
-                        for key, revision, value, *_ in new.since(old)
-                    ],
-                )
-            elif new_index > old_index + 1:
+            if new_index > old_index + 1:
                 yield name, changes_after(machine.member.store, old_index)
 
     def report(self, step: Step, *, is_skipped: bool = False) -> None:

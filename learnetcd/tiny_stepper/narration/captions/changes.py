@@ -113,8 +113,8 @@ def _store(step: Step) -> Iterator[str]:
         is_named = step.new.role == "leader" and applied == step.committed and len(applied) == 1
         yield f"executes {'it' if is_named else writes_text(applied)}, which changes no key"
     is_explained = bool(applied) and not any(is_added_command(entry.command) for entry in applied)
-    if step.old.store != step.new.store and not (is_explained or step.restores_store):
-        yield _changed_keys(step)
+    if not (is_explained or step.restores_store) and (changed := step.changed_keys):
+        yield _changed_keys(changed)
 
 
 def _changes_no_key(step: Step) -> bool:
@@ -126,13 +126,11 @@ def _changes_no_key(step: Step) -> bool:
     return is_same and new.store_index is not None and bool(writes_among(step.applied))
 
 
-def _changed_keys(step: Step) -> str:
-    old = step.old.store
-    new = step.new.store
-    key, *others = {key for key, _ in old.items() ^ new.items()}
+def _changed_keys(changed: dict[str, bool]) -> str:
+    key, *others = changed
     if others:
         return f"changes {len(others) + 1} keys in its store"
-    if key in new:
+    if changed[key]:
         return f"changes {short(key_label(key))} in its store"
     return f"deletes {short(key_label(key))} from its store"
 

@@ -79,7 +79,7 @@ def _describe_input(step: Step) -> Words:
         )
     if step.cause == "tick" and (words := _simultaneous_timeouts(step)):
         return words
-    if not (step.effect or step.applied or step.old.store != step.new.store):
+    if not (step.effect or step.applied or step.changed_keys):
         return describe_arrival(step, packet) if packet else _without_effect(step)
     is_rejected = packet and (kind_of(packet) == "vote-request" or receivers_of(step, "reject"))
     if packet and step.effect == "follow" and is_rejected and not step.stays_leader:

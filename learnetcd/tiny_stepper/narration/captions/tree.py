@@ -94,8 +94,9 @@ def with_tree(words: Words, step: Step, world: World) -> Words:
             template, key=_name(_first(step.new.deadlines_ms)), who=members(step.name)
         )
         return Words(caption, SYNC_RULE, "key is overdue", "lease")
-    if step.cause == "response" and step.request and step.request.response.state == "waiting":
-        return _of_further_event(step.request)
+    request = step.request if step.cause == "response" else None
+    if request and request.response.state == "waiting" and not request.v3:
+        return _of_further_event(request)
     if step.effect == "commit" and step.new.role == step.old.role == "leader":
         return _of_commit(words, step, world.now_ms)
     return words

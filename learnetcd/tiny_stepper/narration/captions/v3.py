@@ -92,7 +92,10 @@ def _of_commit(words: Words, step: Step) -> Words:
     is_commit = step.effect == "commit" and step.new.role == step.old.role == "leader"
     if not (is_commit and step.old.keyspace and step.new.keyspace and len(requests) == 1):
         return words
-    entries = entries_noun([entry for entry in step.applied if entry.command], [step.name])
+    commands = [entry for entry in step.applied if entry.command]
+    if len(commands) > 1:  # the others are not v3's
+        return words
+    entries = entries_noun(commands, [step.name])
     outcome = ", and ".join(_changes(step.old.keyspace, step.new.keyspace)) or "changes nothing"
     template = "{who} commits {entries}, which {outcome}."
     caption = compose(template, entries=entries, outcome=outcome, who=members(step.name))

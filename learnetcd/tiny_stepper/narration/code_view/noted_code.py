@@ -82,7 +82,7 @@ def _is_released(function: Function) -> bool:
 
 @cache
 def _released_functions() -> set[str]:
-    sources = map(parse_source, released_sources(v3=True, layers=True).texts.values())
+    sources = map(parse_source, released_sources(layers=True).texts.values())
     return {ast.dump(function) for source in sources for function in source.functions.values()}
 
 

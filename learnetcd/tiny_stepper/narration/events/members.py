@@ -9,6 +9,7 @@ from learnetcd.hooks.entry import Change
 from learnetcd.tiny import raft
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.drawing import added_flags
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import requests_in, skips_log, text_of
 from learnetcd.tiny_stepper.narration.events.entries import decode_entry
 from learnetcd.tiny_stepper.narration.events.recorded import (
@@ -26,7 +27,7 @@ from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.state import Log, State
 
 
-def member_events(step: Step, *, v3: bool) -> Iterator[Event]:
+def member_events(step: Step) -> Iterator[Event]:
     """A member's events, in the order of its loop."""
     if step.old.is_up and step.new.is_up:
         yield from _election_events(step)
@@ -34,7 +35,7 @@ def member_events(step: Step, *, v3: bool) -> Iterator[Event]:
         yield from _commit_events(step)
         yield from _disk_events(step)
         yield from _sending_events(step)
-        yield from _store_events(step, v3=v3)
+        yield from _store_events(step)
         if step.old.roster != step.new.roster:
             place = at(step.name, LAYER, "{member} applies a membership change.")
             yield events.MembershipChanged(*place, tuple(map(member, step.new.roster)), ())
@@ -168,28 +169,20 @@ def _end_of(log: Log) -> tuple[int, int]:
     return last.term, last.index
 
 
-def _store_events(step: Step, *, v3: bool) -> Iterator[Event]:
+def _store_events(step: Step) -> Iterator[Event]:
     if step.restores_store:
         place = at(step.name, MEMBER, "{member} installs a snapshot of entry {index}.")
         yield events.SnapshotInstalled(*place, step.new.log.snapshot.index)
     for entry in step.applied:
         place = at(step.name, MEMBER, "{member} applies entry {index}: {entry.command}.")
         yield events.EntryApplied(*place, entry.index, entry.term, decode_entry(entry))
-    changes = step.store_changes.get(step.name)
-    if not (changes or step.restores_store):
-        changes = _differences(step.old, step.new)
-    elif changes and step.new.directories is not None:  # a directory's keys go in one event
-        known = {change.key for change in changes}
-        hidden = (one for one in _differences(step.old, step.new) if one.key not in known)
-        changes = sorted([*changes, *hidden], key=attrgetter("revision"))
-    store, counter = (V3_STORE, "revision") if v3 else (STORE, "index")
-    for change in changes or ():
-        action = "deletes {key}" if change.value is None else "sets {key} to {value!r}"
-        place = at(step.name, store, f"{{member}} {action} at {counter} {{revision}}.")
-        yield events.KeyChanged(*place, change.key, change.value, change.revision)
-    if (old := step.old.keyspace) and (new := step.new.keyspace) and not step.restores_store:
+    yield from _key_events(step.name, STORE, "index", _v2_changes(step))
+    old, new = step.old.keyspace, step.new.keyspace
+    if old and new and old != new:
+        yield from _key_events(step.name, V3_STORE, "revision", _v3_changes(step, old, new))
+    if old and new and not step.restores_store:
         if new.compacted != old.compacted:
-            place = at(step.name, store, "{member} compacts its store at revision {revision}.")
+            place = at(step.name, V3_STORE, "{member} compacts its store at revision {revision}.")
             yield events.StoreCompacted(*place, new.compacted)
         requests = [one for entry in step.applied for one in requests_in(entry.command)]
         if any(isinstance(request, api.Txn) for request in requests):
@@ -199,22 +192,50 @@ def _store_events(step: Step, *, v3: bool) -> Iterator[Event]:
             yield from transaction_events(step, old, requests)
         for lease, granted in new.leases.items():
             if lease not in old.leases:
-                place = at(step.name, store, "{member} grants lease {lease:x} for {ttl_s} s.")
+                place = at(step.name, V3_STORE, "{member} grants lease {lease:x} for {ttl_s} s.")
                 yield events.LeaseGranted(*place, lease, granted.ttl_s)
         for lease in sorted(old.leases.keys() - new.leases.keys()):
             keys = sorted(text_of(key) for key, one in old.current.items() if one.lease == lease)
-            place = at(step.name, store, "{member} revokes lease {lease:x}.")
+            place = at(step.name, V3_STORE, "{member} revokes lease {lease:x}.")
             yield events.LeaseRevoked(*place, lease, tuple(keys))
 
 
-def _differences(old: State, new: State) -> list[Change]:
-    if (old.store, old.versions) == (new.store, new.versions):
+def _key_events(name: str, store: str, counter: str, changes: list[Change]) -> Iterator[Event]:
+    for change in changes:
+        action = "deletes {key}" if change.value is None else "sets {key} to {value!r}"
+        place = at(name, store, f"{{member}} {action} at {counter} {{revision}}.")
+        yield events.KeyChanged(*place, change.key, change.value, change.revision)
+
+
+def _v2_changes(step: Step) -> list[Change]:
+    changes = step.store_changes.get(step.name, [])
+    is_tree = step.new.directories is not None  # there, a directory's keys go in one event
+    if (changes and not is_tree) or (step.restores_store and not changes):
+        return changes
+    known = {change.key for change in changes}
+    hidden = (one for one in _differences(step, v3=False) if one.key not in known)
+    return sorted([*changes, *hidden], key=attrgetter("revision"))
+
+
+def _v3_changes(step: Step, old: Keyspace, new: Keyspace) -> list[Change]:
+    changes = [
+        Change(text_of(one.key), one.value and text_of(one.value), one.revision)
+        for one in new.since(old)
+    ]
+    if changes or step.restores_store:
+        return changes
+    return _differences(step, v3=True)  # a copy may change a key without a new revision
+
+
+def _differences(step: Step, *, v3: bool) -> list[Change]:
+    old, new = step.old.keys_of(v3=v3), step.new.keys_of(v3=v3)
+    if (old.values, old.versions) == (new.values, new.versions):
         return []
     changes = []
-    for key in sorted(old.store.keys() | new.store.keys()):
-        value = new.store.get(key)
-        version = new.versions.get(key, new.store_index)  # a deleted key has none
-        if (value, new.versions.get(key)) != (old.store.get(key), old.versions.get(key)):
+    for key in sorted({*old.values, *new.values}):
+        value = new.values.get(key)
+        version = new.versions.get(key, new.changes)  # a deleted key has none
+        if (value, new.versions.get(key)) != (old.values.get(key), old.versions.get(key)):
             changes.append(Change(key, value, version if isinstance(version, int) else 0))
     return sorted(changes, key=attrgetter("revision"))
 

@@ -23,11 +23,11 @@ from learnetcd.tiny_stepper.narration.events.recorded import (
     request,
 )
 from learnetcd.tiny_stepper.narration.step import Step
-from learnetcd.tiny_stepper.simulator.client import status_of
+from learnetcd.tiny_stepper.simulator.client import Request, status_of
 from learnetcd.tiny_stepper.simulator.world import Packet
 
 
-def events_of(step: Step, id_of: Callable[[Packet], str], *, v3: bool) -> Iterator[Event]:
+def events_of(step: Step, id_of: Callable[[Packet], str]) -> Iterator[Event]:
     """What has happened in a step: its cause, each member's changes, and then what leaves."""
 
     def about(packet: Packet) -> tuple[Kind, events.Member, events.Member, events.Message]:
@@ -37,34 +37,36 @@ def events_of(step: Step, id_of: Callable[[Packet], str], *, v3: bool) -> Iterat
         sent = SentMessage(id_of(packet), envelope, packet in step.lost and packet in step.sent)
         return kind, member(envelope.sender), member(envelope.receiver), message(sent)
 
-    server = V3_MEMBER if v3 else SERVER
-    yield from _arrivals_of_requests(step, server)
+    yield from _arrivals_of_requests(step)
     if step.cause == "message" and step.packet and not step.gate:
         place = at(step.packet.message.receiver, SERVER, "{member} receives {kind} from {sender}.")
         yield events.MessageDelivered(*place, *about(step.packet))
     yield from _changes_of_links(step)
     for own in step.by_member():
-        yield from member_events(own, v3=v3)
+        yield from member_events(own)
     for packet in step.sent:
         place = at(packet.message.sender, MEMBER, "{member} sends {kind} to {receiver}.")
         yield events.MessageSent(*place, *about(packet))
     for packet in step.lost:
         place = at(packet.message.receiver, NETWORK, "{kind} from {sender} to {member} is lost.")
         yield events.MessageDropped(*place, *about(packet))
-    if v3:
-        yield from _expiries(step)
-    yield from _ends_of_requests(step, server)
+    yield from _expiries(step)
+    yield from _ends_of_requests(step)
     for name, invariant, reason in step.violations:
         yield events.InvariantViolated(*at(name, SAFETY, "{reason}"), invariant, reason)
 
 
-def _arrivals_of_requests(step: Step, server: str) -> Iterator[Event]:
+def _arrivals_of_requests(step: Step) -> Iterator[Event]:
     if step.cause == "request" and (sent := step.request):
         if not sent.v3:
             place = at(sent.name, SERVER, "{member}'s HTTP server receives {method} {path}.")
             yield events.HttpRequestReceived(*place, sent.method, sent.path, request(sent.id))
-        place = at(sent.name, server, "{member} receives {request.command}.")
+        place = at(sent.name, _server_of(sent), "{member} receives {request.command}.")
         yield events.RequestReceived(*place, request(sent.id))
+
+
+def _server_of(sent: Request) -> str:
+    return V3_MEMBER if sent.v3 else SERVER
 
 
 def _changes_of_links(step: Step) -> Iterator[Event]:
@@ -83,10 +85,11 @@ def _expiries(step: Step) -> Iterator[Event]:
             yield events.LeaseExpired(*place, lease=lease)
 
 
-def _ends_of_requests(step: Step, server: str) -> Iterator[Event]:
+def _ends_of_requests(step: Step) -> Iterator[Event]:
     notifies = "{member} notifies {request.command}."
     if step.cause == "response" and step.request and step.request.notices:
-        yield events.WatchNotified(*at(step.name, server, notifies), request(step.request.id))
+        place = at(step.name, V3_MEMBER, notifies)
+        yield events.WatchNotified(*place, request(step.request.id))
     for done in step.finished:
         if isinstance(done.message, api.Txn) and skips_log(done.message):
             # lazy: most runs have no transaction
@@ -94,9 +97,9 @@ def _ends_of_requests(step: Step, server: str) -> Iterator[Event]:
 
             yield from read_only_events(step, done)
         if done.verb == "watch" and done.response.action:
-            yield events.WatchNotified(*at(done.name, server, notifies), request(done.id))
+            yield events.WatchNotified(*at(done.name, SERVER, notifies), request(done.id))
         yield events.RequestCompleted(
-            *at(done.name, server, "{request.command} at {member} is done: {status}."),
+            *at(done.name, _server_of(done), "{request.command} at {member} is done: {status}."),
             request=request(done.id),
             status=status_of(done),
             latency_ms=(done.answered_ms or 0) - done.sent_ms,

@@ -179,5 +179,7 @@ def _before_applying(moments: Sequence[Moment], member: str) -> Sequence[Moment]
         return moments
     *earlier, now = moments
     old = earlier[-1].states[member]
-    state = replace(now.states[member], store=old.store, applied_index=old.applied_index)
+    state = replace(
+        now.states[member], store=old.store, keyspace=old.keyspace, applied_index=old.applied_index
+    )
     return [*earlier, replace(now, states={**now.states, member: state})]

@@ -48,11 +48,12 @@ STATUSES = {"waiting": (Text("waiting", "active"),), "unknown": (Text("got no re
 
 def rows(now: Moment, route: Route, request: Request | None) -> list[BoardRow]:
     """The rows in the order that the map expects. The last peer counts those that do not fit."""
-    peers = [_peer_row(now, route, name) for name in route.peers]
+    v3 = bool(request.v3) if request and not request.operation else now.uses_v3
+    peers = [_peer_row(now, route, name, v3=v3) for name in route.peers]
     others = {*(now.state_of(route.name).roster or now.states)} - {route.name}
     if hidden := len(others) - len(peers):
         peers[-1] = replace(peers[-1], label=f"{peers[-1].label} (+{hidden} more)")
-    return [_client_row(request), *_part_rows(now, route, request), *peers]
+    return [_client_row(request), *_part_rows(now, route, request, v3=v3), *peers]
 
 
 def _client_row(request: Request | None) -> BoardRow:
@@ -64,11 +65,11 @@ def _client_row(request: Request | None) -> BoardRow:
     return BoardRow(CLIENT, request.client, Card((Text(request.label, style="code"), *status)))
 
 
-def _part_rows(now: Moment, route: Route, request: Request | None) -> list[BoardRow]:
+def _part_rows(now: Moment, route: Route, request: Request | None, *, v3: bool) -> list[BoardRow]:
     state = now.states[route.name]
     holdings = {
         HTTP: _waiting(now, route.name, request),
-        STORE: Holding(tuple(map(Item, _keys(state))), NO_KEYS),
+        STORE: Holding(tuple(map(Item, _keys(state, v3=v3))), NO_KEYS),
         RAFT: _log(state, route.entry),
         WAL: _wal(state, route.entry),
         SNAPSHOT: _snapshot(state),
@@ -102,8 +103,8 @@ def _waiting(now: Moment, name: str, request: Request | None) -> Holding:
     return Holding(tuple(items), Text("none waiting", "muted"))
 
 
-def _keys(state: State) -> list[str]:
-    return [pair_label(key, value) for key, value in state.store.items()]
+def _keys(state: State, *, v3: bool) -> list[str]:
+    return [pair_label(key, value) for key, value in state.keys_of(v3=v3).values.items()]
 
 
 def _log(state: State, own: Entry | None) -> Holding:
@@ -163,7 +164,7 @@ def _fate(now: Moment, route: Route) -> tuple[Text, ...]:
     return (Text(f"{count(copies, 'copy', 'copies')}, needs {needed}", "active"),)
 
 
-def _peer_row(now: Moment, route: Route, name: str) -> BoardRow:
+def _peer_row(now: Moment, route: Route, name: str, *, v3: bool) -> BoardRow:
     state = now.states[name]
     label = f"{name} (leader)" if state.role == "leader" else name
     card = Card()
@@ -172,10 +173,11 @@ def _peer_row(now: Moment, route: Route, name: str) -> BoardRow:
     elif {name, route.name} in now.cut_links:
         card = Card((FaultText(f"cut off from {route.name}", "bad"),))
     member = now.id_of(name)
-    return BoardRow(name, label, card, member=member, role=_role(state), summary=_summary(state))
+    summary = _summary(state, _keys(state, v3=v3))
+    return BoardRow(name, label, card, member=member, role=_role(state), summary=summary)
 
 
-def _summary(state: State) -> tuple[Summary, ...]:
+def _summary(state: State, keys: list[str]) -> tuple[Summary, ...]:
     """A peer in brief: its log, its keys, and the entries on its disk."""
     saved = summarize_wal(range(state.durable.snapshot.index + 1, state.durable.last_index + 1))
     if not state.is_up:
@@ -183,7 +185,7 @@ def _summary(state: State) -> tuple[Summary, ...]:
     log = state.log
     last = command_text(log.entries[-1].command) if log.entries else ""
     commit_index = min(state.commit_index, log.last_index)  # edited code may commit beyond its log
-    return summarize_log(log.last_index, commit_index, last), summarize_keys(_keys(state)), saved
+    return summarize_log(log.last_index, commit_index, last), summarize_keys(keys), saved
 
 
 def _role(state: State) -> str:

@@ -4,7 +4,6 @@ Its caller polls it, and it does little work each time, so that a view stays res
 """
 
 import os
-import shlex
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
@@ -13,7 +12,7 @@ from pathlib import Path
 from time import time
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment, as_v3, v3_command
+from learnetcd.tiny_stepper.narration.beats.moment import Moment, as_v3
 from learnetcd.tiny_stepper.runs.edits.difference import describe_other, with_explanation
 from learnetcd.tiny_stepper.runs.replay import (
     MOVES,
@@ -155,24 +154,15 @@ class Watcher:
             self._tried = self._seen
             self._work = self._replay()
 
-    def use_v3(self) -> None:
-        """Play the run so far again on whole members, with v3 requests."""
-        if self.run.sources.is_v3:
-            return
-        moments = self.run.moments[: self.run.number + 1]
-        convert = _from_layers if self.run.sources.has_layers else as_v3
-        script = [replace(moment, command=convert(moment.command)) for moment in moments]
-        self._replay_on(script, v3=True, layers=False)
-
-    def use_layers(self) -> None:
-        """Play the run so far again on whole members, with the same v2 requests."""
-        self._replay_on(self.run.moments[: self.run.number + 1], v3=False, layers=True)
-
-    def _replay_on(self, script: list[Moment], *, v3: bool, layers: bool) -> None:
-        replay = Replay(script, self._open_run(v3=v3, layers=layers))
+    def use_whole_members(self, *, v3: bool) -> None:
+        """Play a run of the core again on whole members. With `v3`, its keys go to that store."""
+        script = self.run.moments[: self.run.number + 1]
+        if v3:
+            script = [replace(moment, command=as_v3(moment.command)) for moment in script]
+        replay = Replay(script, self._open_run(v3=v3, layers=True))
         for _ in replay.play():
             pass
-        self._open_run = partial(self._open_run, v3=v3, layers=layers)
+        self._open_run = partial(self._open_run, v3=v3, layers=True)
         self.run = replay.run
         self.difference, self.changed_part, self.instead, self.purpose = None, None, "", ""
         self._seen = self._tried = self._read()
@@ -205,7 +195,7 @@ class Watcher:
         """A file that cannot be read is left out, so that the replay tries it and says why."""
         files = {}
         for file in (
-            *find_modules(self._folder, v3=True, layers=True).values(),
+            *find_modules(self._folder, whole=True).values(),
             *(self._folder / name for name in UNSIMULATED),
         ):
             with suppress(OSError):
@@ -216,11 +206,11 @@ class Watcher:
         old = self.run
         edited = {name for name, _ in self._running.items() ^ self._tried.items()} - UNSIMULATED
         if not old.sources.is_whole and (names := edited & V3_FILES):
-            self.use_v3()
+            self.use_whole_members(v3=True)
             yield NOW_V3.format(min(names))
             return
         if not old.sources.is_whole and (names := edited.intersection(WHOLE_FILES)):
-            self.use_layers()
+            self.use_whole_members(v3=False)
             yield NOW_LAYERS.format(min(names))
             return
         last = None
@@ -306,19 +296,6 @@ class Watcher:
         subject = self.changed_part or "the run"
         seconds = self.run.moments[self.difference].beat.after.now_ms / 1000
         return " ".join([f"{start}: {subject} first differs at {seconds:.2f} s.", *findings[:1]])
-
-
-def _from_layers(command: Command) -> Command:
-    """The v3 counterpart of a command, unless only v2 has it. Both have `get` and `watch`."""
-    from learnetcd.tiny_stepper.runs.prompt.commands import parse_input  # lazy: see there
-
-    if command.words:
-        typed = parse_input(shlex.join(command.words))
-        if not typed.is_v2:
-            return v3_command(typed.commands[0].request, command.name, command.client)
-    elif not (command.options or command.operation or command.verb in ("delete", "restore")):
-        return as_v3(command)
-    raise UserError("This run has used the v2 API. For v3, run `learnetcd tui --v3`.")
 
 
 def _first_line(error: UserError) -> str:

@@ -33,9 +33,9 @@ PACKAGE = "__init__"
 """The name of the folder's own module."""
 
 
-def simulated_files(*, v3: bool, layers: bool = False) -> tuple[str, ...]:
+def simulated_files(*, whole: bool) -> tuple[str, ...]:
     """The released files that a cluster runs."""
-    return (*RELEASED, *(WHOLE_FILES if v3 or layers else ()))
+    return (*RELEASED, *(WHOLE_FILES if whole else ()))
 
 
 def module_name(file: str) -> str:
@@ -43,10 +43,10 @@ def module_name(file: str) -> str:
     return file.removesuffix(".py").removesuffix("/__init__").replace("/", ".")
 
 
-def find_modules(folder: Path, *, v3: bool = False, layers: bool = False) -> dict[str, Path]:
+def find_modules(folder: Path, *, whole: bool = False) -> dict[str, Path]:
     """The file of each module, by its name within the folder. A package is its `__init__.py`."""
     found: dict[str, Path] = {}
-    names = [module_name(name) for name in simulated_files(v3=v3, layers=layers)]
+    names = [module_name(name) for name in simulated_files(whole=whole)]
     while names:
         name = names.pop(0)
         path = folder.joinpath(*name.split("."))

@@ -71,18 +71,14 @@ class Sources:
     """Whether its run is compared with an edit's run, and so needs the same words."""
     recording: RecordedRequests | None = None
     """The store with which the members start, and the requests that Next sends."""
-    is_v3: bool = False
-    has_layers: bool = False
-    """Which of a whole member's stores the run is about: v3's, or the tree."""
-
-    @property
-    def is_whole(self) -> bool:
-        """Whether the members are those of `etcd.py`, and not only the core."""
-        return self.is_v3 or self.has_layers
+    is_whole: bool = False
+    """Whether the members are those of `etcd.py`, with both stores, and not only the core."""
+    prefers_v3: bool = False
+    """Whether a plain put or get goes to their v3 store."""
 
     def original(self) -> Sources:
         """The same cluster, with the released text of each file."""
-        files = simulated_files(v3=self.is_v3, layers=self.has_layers)
+        files = simulated_files(whole=self.is_whole)
         texts = {self.paths[module_name(name)]: released_texts()[name] for name in files}
         return replace(self, texts={**self.texts, **texts}, edited=(), changes=())
 
@@ -138,16 +134,17 @@ def read_sources(
     """Read a copy of the tiny edition. Any module that it lacks comes from ours.
 
     The default is the tiny edition's own folder, or the original if that is what gets imported.
+    Both `v3` and `layers` ask for whole members.
     """
-    if layers and (v3 or member):
-        raise UserError("layers=True cannot be combined with v3=True or member=.")
+    if layers and member:
+        raise UserError("layers=True cannot be combined with member=.")
     ours = released_sources(snapshot_count, size, v3=v3, layers=layers)
     directory = FOLDER if folder is None else Path(folder).resolve()
     is_copy = directory.resolve() != FOLDER.resolve()
     if is_copy and not isfile(directory / "raft.py"):
         raise UserError(f"{folder} has no raft.py. Expected a copy of {FOLDER}.")
     is_original = folder is None and imports_original()
-    files = {} if is_original else find_modules(directory, v3=v3, layers=layers)
+    files = {} if is_original else find_modules(directory, whole=ours.is_whole)
     paths = {**ours.paths, **{name: str(file) for name, file in files.items()}}
     texts = {path: text for path, text in ours.texts.items() if path in paths.values()}
     texts |= {str(file): _read_module(file) for file in files.values()}
@@ -171,7 +168,7 @@ def read_sources(
         raise UserError(f"{folder} has no SNAPSHOT_COUNT to change. Define it in member.py.")
     folds = read_folds(directory, texts) if is_copy else ()
     edited = (
-        () if is_copy or is_original else (all_edited_files if v3 or layers else edited_files)()
+        () if is_copy or is_original else (all_edited_files if ours.is_whole else edited_files)()
     )
     sources = replace(
         ours, paths=paths, texts=texts, raft=raft, member=member, folds=folds, edited=edited
@@ -224,11 +221,12 @@ def released_sources(
     """The tiny edition as it was released, whatever its folder holds now."""
     if not 1 <= size <= MAX_SIZE:
         raise UserError(f"Expected 1 to {MAX_SIZE} members, but got {size}.")
-    files = simulated_files(v3=v3, layers=layers)
+    is_whole = v3 or layers
+    files = simulated_files(whole=is_whole)
     texts = {str(FOLDER / name): released_texts()[name] for name in files}
     paths = {module_name(name): str(FOLDER / name) for name in files}
     return Sources(
-        paths, texts, snapshot_count=snapshot_count, size=size, is_v3=v3, has_layers=layers
+        paths, texts, snapshot_count=snapshot_count, size=size, is_whole=is_whole, prefers_v3=v3
     )
 
 
