@@ -156,6 +156,11 @@ CRASH = Reason(
     "Raft §5.5; Thesis §3.8",
     guarantee="A committed entry stays committed.",
 )
+PAUSE = Reason(
+    "pause",
+    "A paused process keeps its memory, but handles no messages or timers. The others cannot tell "
+    "that from a crash, and it resumes with the role and term that it had.",
+)
 RESTART = Reason(
     "restart",
     "A member's role is not stored, so it never restarts as the leader.",

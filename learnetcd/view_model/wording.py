@@ -13,6 +13,10 @@ from learnetcd.util.text import describe_entries, member_name
 from learnetcd.view_model.model.sentence import Actor, Noun, Sentence, compose
 
 # Elections
+PAUSED = "{who} is paused, but its clock keeps running."
+RESUMES = "{who} resumes, unaware of what happened in the meantime."
+DELAYED = "{sender:'s} {message} to {receiver} is delayed."
+RELEASED = "{sender:'s} delayed {message} continues to {receiver}."
 OPENING = "There is no leader yet. The first timer to run out starts an election."
 TIMEOUT = "{who} times out, votes for itself and requests votes for term {term}."
 HOPELESS_TIMEOUT = (

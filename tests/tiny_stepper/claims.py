@@ -37,8 +37,8 @@ def assert_truthful(run):
         assert_acknowledgments_follow_saves(moment)
         assert_only_own_entries_are_counted(beat.after)
         for message in beat.after.messages:
-            link = {beat.after.name(message.sender), beat.after.name(message.receiver)}
-            assert link not in moment.cut_links, message
+            link = beat.after.name(message.sender), beat.after.name(message.receiver)
+            assert message.held or link not in moment.faults.cuts, message
         if beat.kind == "restart":
             (member,) = [one for one in beat.after.members if one.id in beat.focus]
             assert not any(tile.applied for tile in member.log)

@@ -23,11 +23,11 @@ for mistake in (
     "cluster.act",
     "cluster.sleep",
     "cluster.nonsense",
-    "cluster['S1'].pause",
+    "cluster['S1'].url",
     "cluster.run(1, 2)",
-    "cluster.cut('S1', 'S2', one_way=True)",
+    "cluster.add_member(learner=True)",
     "TinyCluster(loss=1)",
-    "cluster.on(events.MemberPaused)",
+    "cluster.on(events.LeaseGranted)",
 ):
     try:
         eval(mistake)

@@ -61,6 +61,105 @@ def test_cuts_add_up_and_heal_one_at_a_time(cluster):
         cluster.cut(leader, leader)
 
 
+def test_a_paused_leader_is_replaced_and_resumes_as_it_was(cluster):
+    cluster.put("x", "1")
+    old = cluster.leader
+    old.pause()
+    assert (old.paused, old.running, old.crashed, cluster.leader) == (True, False, False, None)
+    for call in old.pause, cluster.followers[0].resume:
+        with pytest.raises(UserError, match=r"paused\. (Resume|Pause) it first"):
+            call()
+    request = old.put("x", "lost", wait=False)
+    assert f"{old} is paused" in str(cluster.why(request))
+    assert (request.wait().status, request.latency_ms) == ("unknown", 5000)
+    cluster.put("x", "2")
+    old.resume()
+    assert (old.is_leader, old.store) == (True, {"x": "1"})
+    cluster.run(ms=500)
+    assert (old.is_leader, old.store, request.status) == (False, {"x": "2"}, "unknown")
+    seen = cluster.trace(events.MemberPaused, events.MemberResumed)
+    assert list(map(str, seen)) == [f"{old} is paused.", f"{old} resumes."]
+
+
+def test_a_follower_that_cannot_reply_still_follows(cluster):
+    leader = cluster.wait_for_leader()
+    cluster.run(ms=200)
+    for follower in cluster.followers:
+        cluster.cut(follower, leader, one_way=True)
+    request = leader.put("x", "1", wait=False)
+    cluster.run(ms=2500)
+    assert not request.done
+    assert cluster.wait_for_leader() == leader
+    assert all(member.log[-1].key == "x" for member in cluster)
+    assert [event.peer for event in cluster.trace(events.LinkCut)] == [leader, leader]
+    cluster.heal(leader, follower)
+    assert request.wait().status == "ok"
+
+
+def test_a_held_message_outlasts_a_cut_and_a_crash(cluster):
+    cluster["S1"].campaign()
+    late = cluster.run_until(lambda: cluster.messages)[-1]
+    late.hold()
+    with pytest.raises(UserError, match="already held"):
+        late.hold()
+    cluster.isolate(late.receiver)
+    late.receiver.crash()
+    cluster.run(ms=300)
+    cluster.heal()
+    late.receiver.restart()
+    assert (late.held, late.receiver.term) == (True, 0)
+    late.release()
+    with pytest.raises(UserError, match="not held"):
+        late.release()
+    assert cluster.run_until(events.VoteGranted).member == late.receiver
+
+
+@pytest.mark.parametrize("gate", ["synced", "delivered"])
+def test_a_write_waits_for_followers_that_hold_an_input(cluster, gate):
+    cluster.put("x", "1")
+    cluster.run(ms=200)
+    first, second = cluster.followers
+    first.hold(gate)
+    second.hold(gate)
+    request = cluster.put("x", "2", wait=False)
+    cluster.run(ms=500)
+    assert (request.done, first.durable_index) == (False, 2)
+    assert first.last_index == (3 if gate == "synced" else 2)
+    first.release(gate)
+    assert request.wait().status == "ok"
+    with pytest.raises(UserError, match="already open"):
+        first.release(gate)
+    with pytest.raises(UserError, match="no gate 'disk'"):
+        first.hold("disk")
+
+
+def test_a_torn_write_is_dropped_at_the_restart(cluster):
+    cluster.put("x", "1")
+    cluster.run(ms=200)
+    follower = cluster.followers[0]
+    follower.fail_disk("torn")
+    cluster.put("x", "2")
+    assert follower.crashed
+    follower.restart()
+    assert follower.last_index == 2
+    cluster.run_until(lambda: follower.store == {"x": "2"})
+    assert cluster.violations == []
+    with pytest.raises(UserError, match="no disk fault 'wet'"):
+        follower.fail_disk("wet")
+
+
+def test_a_lying_disk_loses_what_it_has_acknowledged(cluster):
+    cluster.put("x", "1")
+    cluster.run(ms=200)
+    follower = cluster.followers[0]
+    follower.fail_disk("lying")
+    cluster.put("x", "2")
+    cluster.run(ms=200)
+    assert cluster.leader.match_index[follower] == 3
+    follower.crash()
+    assert follower.last_index == 2
+
+
 def test_why_repeats_the_step_that_decided_a_role_or_a_request():
     cluster = TinyCluster()
     while not cluster.leader:
@@ -210,7 +309,7 @@ def test_a_violation_is_listed_until_it_is_undone():
     assert cluster.violations == []
 
 
-@pytest.mark.parametrize("name", ["__init__", "cut"])
+@pytest.mark.parametrize("name", ["__init__", "add_member"])
 def test_an_option_of_the_full_edition_says_what_to_use(name):
     method = getattr(TinyCluster(), name)
     own = {"self", *signature(method).parameters}
@@ -239,6 +338,10 @@ def test_the_tables_list_exactly_the_attributes_that_only_the_full_edition_has()
     tables = CLUSTER_ATTRIBUTES, MEMBER_ATTRIBUTES, MESSAGE_ATTRIBUTES, {}
     for full, tiny, table in zip(objects(Cluster()), objects(TinyCluster()), tables, strict=True):
         only_tiny = {"mkdir", "backup", "restore"}  # `Cluster` has these in its `etcdctl`
+        if table is CLUSTER_ATTRIBUTES:  # and these in its `act`
+            only_tiny |= {"deliver", "hold", "release", "set_timers", "sync"}
+        elif table is MESSAGE_ATTRIBUTES:
+            only_tiny.add("deliver")
         assert public_names(full) ^ (public_names(tiny) - only_tiny) == names_in(table)
         for name in names_in(table):
             with pytest.raises(AttributeError, match=r"\. Use "):

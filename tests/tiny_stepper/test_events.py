@@ -20,8 +20,6 @@ FULL_EDITION_ONLY = {
     events.LeaseGranted,
     events.LeaseExpired,
     events.LeaseRevoked,
-    events.MemberPaused,
-    events.MemberResumed,
 }
 
 
@@ -47,6 +45,8 @@ def eventful_run(cluster):
     for key in "abcdef":
         cluster.put(key, "1")
     old.restart()
+    old.pause()
+    old.resume()
     old.campaign()
     cluster.run_until(lambda: "f" in old.store)
     assert seen == cluster.trace()

@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
+from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, v3_command
 from learnetcd.tiny_stepper.narration.inside import with_inside
 from learnetcd.tiny_stepper.runs.rounds import round_of
 from learnetcd.tiny_stepper.runs.run import open_run
@@ -141,7 +141,7 @@ def random_command(run, random):
     name = random.choice(run.names)
     flying = [message.id for message in moment.beat.after.messages]
     choices = [Command("next")] * 30 + [Command("heal")]
-    choices.append(Command("partition", links=moment.isolating(name)))
+    choices.append(cutting(moment.isolating(name)))
     if flying:
         verbs = "drop", "deliver", "duplicate"
         choices += (Command(verb, message=random.choice(flying)) for verb in verbs)

@@ -53,9 +53,9 @@ class CommonMember(ABC):
         return not self.crashed and not self.paused
 
     @property
+    @abstractmethod
     def paused(self) -> bool:
-        """Whether its process is frozen, which only a member of the full edition can be."""
-        return False
+        """Whether its process is frozen."""
 
     @property
     def crashed(self) -> bool:

@@ -9,6 +9,7 @@ from learnetcd.tiny.raft import CHANGE, Entry
 from learnetcd.tiny_stepper.drawing.frames.drawing import is_sync
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import expired_in, question_name
 from learnetcd.tiny_stepper.simulator.client import Request
+from learnetcd.tiny_stepper.simulator.faults import Faults, Link
 from learnetcd.tiny_stepper.simulator.loading.guard import Failure
 from learnetcd.tiny_stepper.simulator.machine import Gate
 from learnetcd.tiny_stepper.simulator.read_rounds import ReadRound
@@ -29,12 +30,15 @@ Cause = Literal[
     "fsync",
     "response",
     "drop",
-    "action",  # a program duplicates a packet, or cancels a request
+    "action",  # the step's `action` says which
     "crash",
     "restart",
     "partition",
     "heal",
     "backup",  # one is restored
+]
+Action = Literal[
+    "duplicate", "cancel", "give_up", "pause", "resume", "hold", "release", "fail_disk", "timers"
 ]
 Effect = Literal[
     "stop", "elected", "timeout", "deposed", "snapshot", "stored", "commit", "vote", "follow", ""
@@ -51,6 +55,9 @@ class Step:
     packet: Packet | None = None
     gate: Gate | None = None
     request: Request | None = None
+    action: Action | None = None
+    subject: str = ""
+    """What a member holds or releases, or the members whose timers are set."""
     before: dict[str, State] = field(default_factory=dict)
     after: dict[str, State] = field(default_factory=dict)
     sent: list[Packet] = field(default_factory=list)
@@ -75,8 +82,14 @@ class Step:
     """The members whose files have new bytes, which need not be durable."""
     store_changes: dict[str, list[Change]] = field(default_factory=dict)
     """By member, if it has made several: its store's changes, of which a state shows the last."""
-    cut: set[frozenset[str]] = field(default_factory=set)
-    healed: set[frozenset[str]] = field(default_factory=set)
+    cut: frozenset[Link] = frozenset()
+    healed: frozenset[Link] = frozenset()
+    held: list[Packet] = field(default_factory=list)
+    """The packets that are held from this step on."""
+    faults: Faults = field(default_factory=Faults)
+    """Those after the step."""
+    has_lying_disk: bool = False
+    """Whether the member had one before the step."""
     is_ruled_out: Callable[[Entry], bool] = lambda _: False
     """Whether an entry conflicts with a committed one."""
 

@@ -9,7 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
+from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
+from learnetcd.tiny_stepper.runs.obstacles import check_possible
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.view_model import model
 
@@ -165,7 +167,7 @@ def _is_ready(now: Moment, before: Moment, action: Command | None) -> bool:
     """Whether the user would have stopped waiting: for a leader, a response or a message."""
     if (before.leader and not now.leader) or _waiting_clients(now) > _waiting_clients(before):
         return False
-    can_wait = action is not None and action.verb in ("deliver", "drop", "time_out", "snapshot")
+    can_wait = action is not None and (action.message or action.verb in ("time_out", "snapshot"))
     return not (action and can_wait and find_obstacle(action, before, now))
 
 
@@ -187,7 +189,7 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
             return f"{name} has been removed"
         case "cancel" if not _is_still_open(action.request, before, now):
             return "that request is not open"
-        case "deliver" | "drop" if not same_message(action, before, now):
+        case _ if action.message and not same_message(action, before, now):
             return "that message is not sent"
         case "restart" if now.states[name].is_up:
             return f"{name} is running"
@@ -201,6 +203,11 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
             return f"{name} is busy"
         case "snapshot" if not now.can_take_snapshot(name):
             return f"{name} is busy, or has nothing to compact"
+    try:
+        check_possible(replace(action, message=same_message(action, before, now)), now)
+    except UserError as error:
+        obstacle, _, _ = str(error).partition(". ")
+        return obstacle.removesuffix(".")
     return ""
 
 

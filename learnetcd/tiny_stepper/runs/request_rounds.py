@@ -11,7 +11,7 @@ from dataclasses import replace
 from learnetcd.tiny_stepper.narration.beats.moment import Moment
 from learnetcd.tiny_stepper.runs.rounds import MAX_STEPS, Round, is_violation, merge, round_of
 
-ENDINGS = ("start", "stop", "crash", "restart", "partition", "heal", "idle", "wait")
+ENDINGS = ("start", "stop", "crash", "restart", "partition", "heal", "action", "idle", "wait")
 """The kinds of step that end a press at once."""
 NEWS = ("response", "lease", "notify", "request", "elected")
 """What a press may be about, starting with what most deserves its caption."""
@@ -94,7 +94,7 @@ def _is_futile_timeout(moment: Moment) -> bool:
 
 
 def _has_majority(moment: Moment, name: str) -> bool:
-    return 2 * sum(moment.states[peer].is_up for peer in moment.side_of(name)) > len(moment.states)
+    return 2 * sum(map(moment.is_running, moment.side_of(name))) > len(moment.states)
 
 
 def _is_settled(moment: Moment) -> bool:

@@ -8,5 +8,5 @@ Each folder imports only those above it:
 
 Modules, in reading order: `state`, `rosters`, `read_rounds`, `recovery`, `activity`, `machine`,
 `inbox`, `senders`, `tasks`, `client`; the other clients, `v3_client`, `etcdctl` and `operations`;
-`safety`, `world`; and its thread, `instrument` and `host`.
+`safety`, `faults`, `freezer`, `world`; and its thread, `instrument` and `host`.
 """

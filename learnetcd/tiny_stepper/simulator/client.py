@@ -73,6 +73,8 @@ class Response:
 CONNECTION_LOST = Response("unknown", "connection lost")
 CANCELED = Response("unknown", "canceled")
 TIMEOUT = Response("unknown", "timed out")
+NO_RESPONSE = Response("unknown", "no response")
+"""The client has given up on a paused member."""
 
 
 @dataclass(eq=False)

@@ -7,14 +7,15 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import wraps
 from itertools import count
+from math import ceil
 from random import Random
-from typing import Any
+from typing import Any, get_args
 
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
 from learnetcd.errors import UserError
-from learnetcd.tiny.member import TICK_SECONDS
+from learnetcd.tiny.member import REQUEST_TIMEOUT_SECONDS, TICK_SECONDS
 from learnetcd.tiny.wal import with_checksum
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import is_answer
 from learnetcd.tiny_stepper.simulator.activity import Activity
@@ -22,19 +23,22 @@ from learnetcd.tiny_stepper.simulator.client import (
     CANCELED,
     CONNECTION_LOST,
     Request,
+    Response,
     serve_message,
     serve_request,
 )
+from learnetcd.tiny_stepper.simulator.faults import Faults, Link
+from learnetcd.tiny_stepper.simulator.freezer import Freezer
 from learnetcd.tiny_stepper.simulator.loading.guard import Guard, InterfaceError, LoadError
 from learnetcd.tiny_stepper.simulator.loading.modules import Modules
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
-from learnetcd.tiny_stepper.simulator.machine import Gate, Machine, current_machine
+from learnetcd.tiny_stepper.simulator.machine import Gate, GateKind, Machine, current_machine
 from learnetcd.tiny_stepper.simulator.operations import check_backup, serve_operation
 from learnetcd.tiny_stepper.simulator.outside.log_handlers import hidden_process
 from learnetcd.tiny_stepper.simulator.rosters import Rosters
 from learnetcd.tiny_stepper.simulator.safety import Safety
 from learnetcd.tiny_stepper.simulator.state import State
-from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Node
+from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Disk, Node
 from learnetcd.tiny_stepper.simulator.system.hiding import hidden
 from learnetcd.tiny_stepper.simulator.v3_client import serve_call, serve_watch
 
@@ -67,6 +71,8 @@ class Packet:
     """A script has lost it, although its link is up."""
     is_planned: bool = False
     """A script will deliver it, so it is shown, and outlasts a crash of its receiver."""
+    is_held: bool = False
+    """It stays in flight until it is released, even through a cut or a crash of its receiver."""
     original: Any = None
     """The message with its members' IDs, if those are not their names."""
 
@@ -74,6 +80,11 @@ class Packet:
     def key(self) -> str:
         """The end of its ID on the stage."""
         return f"{self.number}-0"
+
+    @property
+    def link(self) -> Link:
+        """Its sender and its receiver."""
+        return self.message.sender, self.message.receiver
 
     def answers(self, question: int) -> bool:
         """Whether it answers the v3 question with this ID."""
@@ -106,7 +117,7 @@ class World:
         self.arriving: Packet | None = None
         self.has_accepted_message = False
         self.lost: list[Packet] = []
-        self.cut_links: set[frozenset[str]] = set()
+        self.faults = Faults()
         self.copies: list[tuple[str, int]] | None = None
         """What is left of the current command's `copies`. A message that it omits is lost."""
         self.requests: list[Request] = []
@@ -126,6 +137,9 @@ class World:
         self.hook_error: BaseException | None = None
         self._clock = clock
         self._connections: dict[Request, trio.CancelScope] = {}
+        self._freezers: dict[str, Freezer] = {}
+        self._true_disks: dict[str, Disk] = {}
+        """What each lying disk had saved before it began to lie."""
         self._latencies = Random(seed)
         self._packet_numbers = count(1)
 
@@ -151,11 +165,32 @@ class World:
         """The messages in flight."""
         return [item for item in self.pending if isinstance(item, Packet)]
 
-    def next_pending(self, delayed_links: frozenset[tuple[str, str]]) -> Packet | Gate | None:
+    @property
+    def possible(self) -> list[Packet | Gate]:
+        """What is pending, and need not wait for a resume or a release."""
+        return [item for item in self.pending if not self.is_blocked(item)]
+
+    def is_blocked(self, item: Packet | Gate) -> bool:
+        """Whether something waits for a resume or a release."""
+        if isinstance(item, Packet):
+            return item.is_held or self.faults.delays_messages_to(item.message.receiver)
+        if item.kind == "fsync":
+            return self.faults.delays_fsyncs_of(item.name)
+        return item.name in self.faults.paused
+
+    def overdue_request(self) -> Request | None:
+        """One whose client gives up, because the member that would time it out is paused."""
+        for request in self.requests if self.faults.paused else ():
+            is_late = self.now_ms - request.sent_ms >= 1000 * REQUEST_TIMEOUT_SECONDS
+            if is_late and request.expects_response and request.name in self.faults.paused:
+                return request
+        return None
+
+    def next_pending(self, delayed_links: frozenset[Link]) -> Packet | Gate | None:
         """What happens next, if the messages on some links stay in flight."""
-        for item in self.pending:
+        for item in self.possible:
             if isinstance(item, Packet):
-                link = item.message.sender, item.message.receiver
+                link = item.link
             elif item.kind == "response" and item.request:
                 link = item.name, item.request.client
             else:
@@ -217,9 +252,46 @@ class World:
 
     async def crash(self, name: str) -> None:
         """Cut a member's power."""
-        self.machines[name].stop(loses_power=True)
+        machine = self.machines[name]
+        machine.stop(loses_power=True)
+        machine.disk = self._true_disks.get(name, machine.disk)
+        await self.fail_disk(name, "sound")
         with hidden():  # a real `finally` would not run
             await self._settle()
+
+    async def pause(self, name: str) -> None:
+        """Freeze a member's process."""
+        self.faults = replace(self.faults, paused=self.faults.paused | {name})
+        self._freezers[name] = Freezer(self.machines[name])
+
+    async def resume(self, name: str) -> None:
+        """Let a paused member continue."""
+        ended = [one for one in self.requests if one.response.state != "waiting"]
+        outcomes = [(request, request.response, request.notices) for request in ended]
+        self._thaw(name)
+        await self._settle()
+        for request, response, notices in outcomes:  # nothing reaches a client that has left
+            request.response, request.notices = response, notices
+
+    async def fail_disk(self, name: str, fault: str) -> None:
+        """Give a member's disk one of `DISK_FAULTS`, in place of any other."""
+        disks = {(other, kind) for other, kind in self.faults.disks if other != name}
+        if fault != "sound":
+            disks.add((name, fault))
+        self.faults = replace(self.faults, disks=frozenset(disks))
+        if fault == "lying":
+            self._true_disks.setdefault(name, self.machines[name].disk.synced())
+        else:
+            self._true_disks.pop(name, None)
+
+    async def set_timers(self, timeouts_ms: Sequence[tuple[str, int]]) -> None:
+        """Restart some election timers, as if their members had drawn these timeouts."""
+        for name, timeout_ms in timeouts_ms:
+            machine = self.machines[name]
+            machine.member.raft.election_elapsed = 0
+            machine.member.raft.election_timeout = ceil(timeout_ms / self.tick_ms)
+            machine.has_run = True
+        await self._settle()
 
     async def restore(self, names: Sequence[str], text: str) -> None:
         """Begin a new cluster from a backup, while all are down. The others keep their disks."""
@@ -240,7 +312,10 @@ class World:
         self.safety = Safety()
         self.furthest = State("")
         self.forgotten = len(self.requests)
+        for packet in self.packets:  # those that are held
+            self._lose(packet)
         for name in names:
+            await self.fail_disk(name, "sound")
             self.machines[name].restore(found)
         await self._settle()
 
@@ -299,7 +374,25 @@ class World:
 
     async def duplicate(self, packet: Packet) -> None:
         """Put a copy of a packet behind everything that is pending."""
-        self.pending.append(replace(packet, number=next(self._packet_numbers), is_routine=False))
+        number = next(self._packet_numbers)
+        is_held = packet.link in self.faults.holds or not self._can_arrive(packet)
+        self.pending.append(replace(packet, number=number, is_routine=False, is_held=is_held))
+
+    async def hold_packet(self, packet: Packet, *, is_held: bool) -> None:
+        """Hold a packet, or release it."""
+        packet.is_held = is_held
+        packet.is_routine = False
+        self._lose_undeliverable()
+
+    async def hold(self, name: str, subject: str, *, is_held: bool) -> None:
+        """Hold or release one of a member's `GATES`, or its link to another member."""
+        hold = {(name, subject)}
+        holds = self.faults.holds | hold if is_held else self.faults.holds - hold
+        self.faults = replace(self.faults, holds=holds)
+        for packet in self.packets:
+            if packet.link in hold:
+                packet.is_held = is_held
+        self._lose_undeliverable()
 
     async def request(self, request: Request) -> None:
         """Send a member a client's request."""
@@ -315,12 +408,13 @@ class World:
         @wraps(serve)  # a task is known by its function's name
         async def serve_until_canceled() -> None:
             with connection:
-                await serve(machine, request)
+                if machine.is_caller_alive():  # a paused member may have crashed meanwhile
+                    await serve(machine, request)
 
         machine.spawn(serve_until_canceled)
         await self._settle()
 
-    async def cancel(self, request: Request) -> None:
+    async def cancel(self, request: Request, outcome: Response = CANCELED) -> None:
         """Disconnect a client. What was about to be sent to it is lost."""
         notices = request.notices
         self._connections[request].cancel()
@@ -329,13 +423,13 @@ class World:
                 self.pending.remove(gate)
                 gate.opened.set()
         await self._settle()
-        request.response, request.notices = CANCELED, notices
+        request.response, request.notices = outcome, notices
 
-    async def cut(self, links: set[frozenset[str]]) -> None:
+    async def cut(self, links: frozenset[Link]) -> None:
         """Cut exactly these links, and lose the messages on them."""
-        self.cut_links = links
+        self.faults = replace(self.faults, cuts=links)
         for packet in self.packets:
-            if not self._can_arrive(packet):
+            if not (packet.is_held or self._can_arrive(packet)):
                 self._lose(packet)
 
     async def _settle(self) -> None:
@@ -397,6 +491,7 @@ class World:
             self.sent.append(packet)
             self.machines[name].activity.add_send(packet.number)
             if copies and self._can_arrive(packet):
+                packet.is_held = packet.link in self.faults.holds
                 self.pending.append(packet)
             else:
                 self.lost.append(packet)
@@ -432,21 +527,29 @@ class World:
 
     def disconnect(self, name: str) -> None:
         """Forget what was waiting for a member that has gone down."""
-        for item in list(self.pending):
-            if isinstance(item, Gate) and item.name == name:
-                self.pending.remove(item)
-                item.opened.set()
-            elif isinstance(item, Packet) and item.message.receiver == name and not item.is_planned:
-                self._lose(item)
+        self._thaw(name)
+        for gate in self.gates(name, *get_args(GateKind)):
+            self.pending.remove(gate)
+            gate.opened.set()
+        self._lose_undeliverable()
         for request in self.requests:
             if request.name == name and request.response.state == "waiting":
                 request.response = CONNECTION_LOST
+
+    def _thaw(self, name: str) -> None:
+        if freezer := self._freezers.pop(name, None):
+            freezer.thaw()
+            self.faults = replace(self.faults, paused=self.faults.paused - {name})
+
+    def _lose_undeliverable(self) -> None:
+        for packet in self.packets:
+            if not (packet.is_held or packet.is_planned or self._can_arrive(packet)):
+                self._lose(packet)
 
     def _lose(self, packet: Packet) -> None:
         self.pending.remove(packet)
         self.lost.append(packet)
 
     def _can_arrive(self, packet: Packet) -> bool:
-        message = packet.message
-        is_cut = {message.sender, message.receiver} in self.cut_links
-        return not is_cut and self.machines[message.receiver].member is not None
+        is_up = self.machines[packet.message.receiver].member is not None
+        return is_up and packet.link not in self.faults.cuts

@@ -98,7 +98,7 @@ def test_redo_restores_what_a_cell_has_done(cluster):
     assert cluster.leader.store == {"x": "2"}
 
 
-@pytest.mark.parametrize("groups", ["1>3", "1|24", "x"])
+@pytest.mark.parametrize("groups", ["1>1", "1|24", "x"])
 def test_a_partition_needs_groups_of_members(cluster, groups):
     script = command(RunBridge(cluster._run), "choose", target="C", words=groups, index=0)
     assert "such as 1" in script["notice"]
@@ -106,7 +106,7 @@ def test_a_partition_needs_groups_of_members(cluster, groups):
 
 def test_two_members_can_lose_only_their_link(cluster):
     command(RunBridge(cluster._run), "choose", target="C", words="1|2", index=0)
-    assert cluster._run.moment.cut_links == {frozenset(("S1", "S2"))}
+    assert cluster._run.moment.faults.cuts == {("S1", "S2"), ("S2", "S1")}
     assert "heal" in {action.verb for action in cluster._run.actions()}
 
 

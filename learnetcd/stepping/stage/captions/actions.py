@@ -49,10 +49,9 @@ def action_caption(step: Step, who: CaptionSubject, client: Actor, span: Span) -
             template = "{who} is paused. No majority is left" + _consequence(span.after)
             return say(template, _no_quorum(span.after), who=who)
         case decisions.Pause():
-            return say("{who} is paused, but its clock keeps running.", faults.PAUSE, who=who)
+            return say(wording.PAUSED, common_reasons.PAUSE, who=who)
         case decisions.Resume():
-            template = "{who} resumes, unaware of what happened in the meantime."
-            return say(template, faults.PAUSE, who=who)
+            return say(wording.RESUMES, common_reasons.PAUSE, who=who)
         case _ if isinstance(step.decision, decisions.ClientDecision):
             return client_fault_caption(step.decision)
         case _:
@@ -137,9 +136,9 @@ def _network_action(step: Step, span: Span) -> Caption | None:
 def _message_action(
     decision: decisions.Hold | decisions.Release | decisions.Duplicate, span: Span
 ) -> Caption:
-    template = "{sender:'s} {message} to {receiver} is delayed."
+    template = wording.DELAYED
     if isinstance(decision, decisions.Release):
-        template = "{sender:'s} delayed {message} continues to {receiver}."
+        template = wording.RELEASED
     elif isinstance(decision, decisions.Duplicate):
         template = "The network duplicates {sender:'s} {message} to {receiver}."
     packet = span.after.network.packets.get(decision.key)

@@ -8,11 +8,6 @@ from learnetcd.stepping.stage.reasons.disks import describe_slow_disks
 from learnetcd.stepping.stage.reasons.membership import describe_outdated_membership
 from learnetcd.view_model.model.reason import Reason, join_sentences
 
-PAUSE = Reason(
-    "pause",
-    "A paused process keeps its memory, but handles no messages or timers. The others cannot tell "
-    "that from a crash, and it resumes with the role and term that it had.",
-)
 CLIENT_PAUSE = Reason(
     "client-fault",
     "A paused client renews no lease and reads no event, but the cluster goes on. When it "

@@ -163,6 +163,11 @@ class Journal:
         self._positions[copy_id] = self._positions[message_id]
         self._occurrences.append(copy._replace(phase="duplicated"))
 
+    def hold(self, message_id: str, *, is_routine: bool = False) -> None:
+        """A message stays in flight."""
+        held = self._sent[message_id]._replace(step=self.step, at_ms=self.now_ms, phase="held")
+        self._occurrences.append(held._replace(causes=(), is_routine=is_routine))
+
     def queue(self, message_id: str) -> None:
         """A message that has arrived waits, because its receiver is busy."""
         self._add("queued", self._sent[message_id].receiver, "", range(0), [message_id])

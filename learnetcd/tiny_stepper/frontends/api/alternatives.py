@@ -29,11 +29,10 @@ CLUSTER_ATTRIBUTES = {
 }
 MEMBER_ATTRIBUTES = {
     "configure": EDITED_COPY,
-    "pause resume": "cluster.isolate(member) and cluster.heal()",
     "transfer_leadership": "campaign() on the other member",
-    "fail_disk hold release url": FULL_EDITION,
+    "url": FULL_EDITION,
 }
-MESSAGE_ATTRIBUTES = {"hold held release sent_ms": FULL_EDITION}
+MESSAGE_ATTRIBUTES = {"sent_ms": FULL_EDITION}
 OPTIONS = {
     "TinyCluster": {
         "snapshot_entries": "snapshot_count=",
@@ -41,9 +40,7 @@ OPTIONS = {
         "learners profile fsync_ms loss pre_vote check_quorum": FULL_EDITION,
     },
     "add_member": {"learner": FULL_EDITION},
-    "cut": {"one_way": "cut() in both directions, or drop() on each of cluster.messages"},
 }
-TINY_EVENTS = ALL_EVENTS - {events.MemberPaused, events.MemberResumed}
 V3_EVENTS = frozenset(
     {events.ReadConfirmed, events.StoreCompacted, events.LeaseExpired, events.LeaseRevoked}
     | {events.LeaseGranted, events.TransactionCompared}
@@ -84,11 +81,6 @@ def parse_types(given: Iterable[object], *, is_whole: bool) -> EventTypes:
         return types
     if events.MembershipChanged in types and not is_whole:
         raise UserError("MembershipChanged events need TinyCluster(layers=True).")
-    if missing := sorted(kind.__name__ for kind in types - TINY_EVENTS):
-        raise UserError(
-            f"A TinyCluster has no {missing[0]} events, because the tiny edition has no "
-            "pauses. Use learnetcd.Cluster."
-        )
     if not is_whole and (missing := sorted(kind.__name__ for kind in types & V3_EVENTS)):
         raise UserError(f"{missing[0]} events need the v3 API. Use TinyCluster(v3=True).")
     return types

@@ -4,6 +4,7 @@ import sys
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from inspect import isfunction
+from itertools import permutations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
@@ -30,16 +31,19 @@ from learnetcd.tiny_stepper.frontends.api.requests import REQUEST_LIMIT_MS, Tiny
 from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
 from learnetcd.tiny_stepper.frontends.api.timing import with_timing
 from learnetcd.tiny_stepper.frontends.api.v2 import V2Api
-from learnetcd.tiny_stepper.narration.beats.moment import Command, operate
+from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, operate
 from learnetcd.tiny_stepper.narration.events.recorded import SentMessage
+from learnetcd.tiny_stepper.runs.obstacles import check_possible
 from learnetcd.tiny_stepper.runs.run import title_of
 from learnetcd.tiny_stepper.simulator.client import Response
+from learnetcd.tiny_stepper.simulator.faults import both_ways
 from learnetcd.tiny_stepper.simulator.inbox import describe_stuck_loop
 from learnetcd.tiny_stepper.simulator.loading.modules import peer_url
 from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.tiny_stepper.simulator.operations import check_backup
 from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.util.signatures import signature
+from learnetcd.util.text import join_with_and
 from learnetcd.view_model.pictures import DATA, RAFT
 from learnetcd.views.figures.canvas.figure import Figure
 
@@ -117,7 +121,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
 
     @property
     def leader(self) -> TinyMember | None:
-        """The running leader with the highest term, or None."""
+        """The running leader with the highest term, or None. A paused member is not running."""
         name = self._run.moment.leader
         return self[name] if name else None
 
@@ -278,22 +282,26 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     def isolate(self, member: LinkEnd) -> None:
         """Cut a member or a client off from the members, in addition to an earlier partition."""
         if client := self._client_of(member):
-            client.cuts.update(self._run.names)
+            client.cuts.update(*(both_ways(client.name, name) for name in self._run.names))
             return
-        self._perform(Command("partition", links=self._run.moment.isolating(self[member].name)))
+        self._perform(cutting(self._run.moment.isolating(self[member].name)))
 
-    @explains_options
     @corrects_guesses
-    def cut(self, sender: LinkEnd, receiver: LinkEnd) -> None:
-        """Cut a member's link to a member or a client, both ways, in addition to earlier cuts."""
-        for end, other in (sender, receiver), (receiver, sender):
-            if client := self._client_of(end):
-                client.cuts.add(self[other].name)
-                return
-        link = frozenset((self[sender].name, self[receiver].name))
-        if len(link) == 1:
+    def cut(self, sender: LinkEnd, receiver: LinkEnd, *, one_way: bool = False) -> None:
+        """Cut a member's link to another member or a client, in addition to earlier cuts."""
+        if client := self._client_of(sender):
+            link = client.name, self[receiver].name
+        elif client := self._client_of(receiver):
+            link = self[sender].name, client.name
+        else:
+            link = self[sender].name, self[receiver].name
+        if len(set(link)) == 1:
             raise UserError(f"A link needs two members, but both are {sender}.")
-        self._perform(Command("partition", links=self._run.moment.cut_links | {link}))
+        cuts = {link} if one_way else both_ways(*link)
+        if client:
+            client.cuts.update(cuts)
+        else:
+            self._perform(cutting(self._run.moment.faults.cuts | cuts))
 
     @corrects_guesses
     def heal(self, *members: LinkEnd) -> None:
@@ -302,13 +310,53 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         names = {self[end].name for end in members if not self._client_of(end)}
         if clients or len(names) < 2:
             for client in clients or self._clients.values():
-                client.cuts.difference_update(names or self._run.names)
+                for name in names or self._run.names:
+                    client.cuts -= both_ways(client.name, name)
         if clients and len(names) < 2:
             return
         names = names or set(self._run.names)
         heals = names.intersection if len(names) == 1 else names.issuperset
-        links = frozenset(link for link in self._run.moment.cut_links if not heals(link))
-        self._perform(Command("partition" if links else "heal", links=links))
+        cuts = self._run.moment.faults.cuts
+        self._perform(cutting(frozenset(link for link in cuts if not heals(link))))
+
+    def hold(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
+        """Hold every message from one member to another, also those that it has yet to send."""
+        self._perform(Command("hold", self[sender].name, subject=self[receiver].name))
+
+    def release(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
+        """Undo `hold`."""
+        self._perform(Command("release", self[sender].name, subject=self[receiver].name))
+
+    def deliver(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
+        """Deliver the oldest message on a link, even a held one, with a `sync` before and after."""
+        link = self[sender], self[receiver]
+        self.sync()
+        for message in self.messages:
+            if (message.sender, message.receiver) == link:
+                message.deliver()
+                self.sync()
+                return
+        raise UserError(f"No message from {sender} to {receiver} is in flight.")
+
+    def sync(self) -> None:
+        """Let the members finish their inputs and fsyncs. No message moves, and no time passes."""
+        links = frozenset(permutations(self._run.names, 2))
+        for _ in range(MAX_STEPS):
+            if not self._run.moment.busy - self._run.moment.blocked:
+                return
+            self._perform(Command("next", until_ms=self.now_ms, delayed_links=links))
+        raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
+
+    def set_timers(self, **timeouts_ms: int) -> None:
+        """Restart election timers, as if their members had drawn these: `S1=1200, S2=1800`.
+
+        A timer counts heartbeat intervals, so a timeout is rounded up to a whole number of those.
+        """
+        timeouts = (
+            (self[name].name, arguments.whole_number(name, timeout_ms, low=1))
+            for name, timeout_ms in timeouts_ms.items()
+        )
+        self._perform(Command("timers", timeouts_ms=tuple(timeouts)))
 
     @explains_options
     @corrects_guesses
@@ -510,6 +558,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     def _perform(self, command: Command) -> None:
         if command.verb == "next":
             self._forbid_hook()
+        check_possible(command, self._run.moment)
         self._run.perform(command)
         self._report_failures()
 
@@ -556,6 +605,8 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     def _failure_note(self) -> str:
         for name, failure in self._run.moment.failures.items():
             return f" {name} has stopped: {failure}"
+        if paused := sorted(self._run.moment.faults.paused):
+            return f" {join_with_and(paused)} {'is' if len(paused) == 1 else 'are'} paused."
         stuck = describe_stuck_loop(self._run.moment.states.values(), self.now_ms)
         return f" {stuck}".rstrip()
 
@@ -574,7 +625,8 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
             log = ", ".join(command_text(entry.command) for entry in entries)
             if len(entries) < state.log.last_index:
                 log = f"…, {log}".removesuffix(", ")
-            lines.append(f"{state.name}  {state.role:9}  term {state.term}  [{log}]")
+            line = f"{state.name}  {state.role:9}  term {state.term}  [{log}]"
+            lines.append(f"{line}  paused" if state.name in moment.faults.paused else line)
         lines += [f"{name} has stopped: {failure}" for name, failure in moment.failures.items()]
         return "\n".join([*lines, moment.beat.after.violation]).rstrip()
 

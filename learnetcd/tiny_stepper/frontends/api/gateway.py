@@ -20,7 +20,7 @@ from learnetcd.tiny.v3 import api, order
 from learnetcd.tiny_grpc import translation
 from learnetcd.tiny_grpc.services import LEADERLESS_SECONDS
 from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
-from learnetcd.tiny_stepper.simulator.client import CONNECTION_LOST, TIMEOUT, Request
+from learnetcd.tiny_stepper.simulator.client import CONNECTION_LOST, NO_RESPONSE, TIMEOUT, Request
 
 if TYPE_CHECKING:
     from learnetcd.tiny_stepper.frontends.api.programs import TinyTransport
@@ -46,7 +46,12 @@ class TinyCall:
         return self._run.moment.requests[self._id - 1]
 
     def _is_reachable(self) -> bool:
-        return self._transport.can_send(self.member)
+        """A paused member accepts a connection, but reads nothing from it."""
+        is_paused = self._name in self._run.moment.faults.paused
+        return self._transport.can_send(self.member) and not is_paused
+
+    def _is_audible(self) -> bool:
+        return self._transport.can_receive(self.member)
 
     async def send(self, deadline: float) -> HttpResponse:
         """Return the response, or raise `NoResponseError` by the deadline."""
@@ -70,6 +75,7 @@ class TinyCall:
     async def _serve(self, deadline: float) -> bytes:
         method = gateway.method_for_path(self._http.path)
         if method is None:  # a watch asks for `/version`, only to see whether the member responds
+            await self._transport.wait_for(self._is_audible, deadline)
             return b""
         (message,) = list(all_from_json(method.request, self._http.body)) or [method.request()]
         request = translation.to_request(api, message, order.Query)
@@ -79,14 +85,17 @@ class TinyCall:
         self._id = len(self._run.moment.requests) + 1
         self._perform(v3_command(order.widen(request), self._name, self._transport.name))
         if is_watch:
+            await self._transport.wait_for(self._is_audible, deadline)
             return b""
-        await self._transport.wait_for(lambda: self._has_ended() and self._is_reachable(), deadline)
+        await self._transport.wait_for(lambda: self._has_ended() and self._is_audible(), deadline)
         return to_json(self._respond(message, request)).encode()
 
     def _respond(self, message: Message, request: Any) -> Message:  # noqa: ANN401 (any request)
         response = self._request.response
         if response == CONNECTION_LOST:
             raise NoResponseError("the member closed the connection")
+        if response == NO_RESPONSE:
+            raise NoResponseError("the member did not respond")
         if isinstance(request, api.Renew) and response.text == api.LEASE_NOT_FOUND:
             return LeaseKeepAliveResponse(ResponseHeader(), request.id, TTL=0)
         if response.v3 is None:
@@ -132,4 +141,4 @@ class TinyCall:
             self._led_until_ms = now_ms
         is_leaderless = now_ms - self._led_until_ms > 1000 * LEADERLESS_SECONDS
         has_notices = len(self._request.notices) > self._notices_read
-        return (has_notices or is_leaderless or self._has_ended()) and self._is_reachable()
+        return (has_notices or is_leaderless or self._has_ended()) and self._is_audible()

@@ -3,8 +3,9 @@
 from dataclasses import fields, replace
 from typing import TYPE_CHECKING, Any, Self, cast
 
-from learnetcd.errors import UserError
+from learnetcd.errors import UserError, unknown_name_error
 from learnetcd.events import Event
+from learnetcd.hooks import arguments
 from learnetcd.hooks.common.member import (
     CommonMember,
     ElectionState,
@@ -24,6 +25,7 @@ from learnetcd.tiny_stepper.frontends.api.requests import TinyRequest
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.narration.events.entries import decode_entry
 from learnetcd.tiny_stepper.narration.events.recorded import MemberName, RequestId, SentMessage
+from learnetcd.tiny_stepper.simulator.faults import GATES
 from learnetcd.tiny_stepper.simulator.rosters import REMOVED
 from learnetcd.tiny_stepper.simulator.state import State, StoreKeys
 
@@ -49,6 +51,11 @@ class TinyMember(TinyClientMethods, CommonMember):
         """`leader`, `follower`, `candidate`, `down`, or a role that your copy has added."""
         return cast("Role", self._state.role)
 
+    @property
+    def paused(self) -> bool:
+        """Whether its process is frozen."""
+        return self.name in self._cluster._run.moment.faults.paused
+
     @corrects_guesses
     def crash(self) -> None:
         """Cut its power. It loses its memory, and everything that it has not synced."""
@@ -65,13 +72,41 @@ class TinyMember(TinyClientMethods, CommonMember):
             raise UserError(f"{self} has been removed. Use add_member() for a new one.")
         self._cluster._perform(Command("restart", self.name))
 
+    @corrects_guesses
+    def pause(self) -> None:
+        """Freeze its process. Messages and requests wait for it, and its clock keeps running."""
+        self._cluster._perform(Command("pause", self._state.name))
+
+    @corrects_guesses
+    def resume(self) -> None:
+        """Let a paused member continue."""
+        self._cluster._perform(Command("resume", self._state.name))
+
     def campaign(self) -> None:
         """Make its election timer run out. Any fsync that it waits for completes first."""
         cluster = self._cluster
-        cluster._settle(lambda: self.name not in cluster._run.moment.busy, f"{self} stayed busy")
+        if not self.paused:
+            if self.name in cluster._run.moment.blocked:
+                raise UserError(f"{self} waits for a held fsync. Call release('synced') first.")
+            cluster._settle(
+                lambda: self.name not in cluster._run.moment.busy, f"{self} stayed busy"
+            )
         if self._state.role in ("down", "leader", REMOVED):
             raise UserError(f"Only a follower or a candidate can time out, but {self} is not one.")
         cluster._perform(Command("time_out", self.name))
+
+    def fail_disk(self, fault: str) -> None:
+        """Make its disk `lying` until a crash, `torn` in its next write, or `sound` again."""
+        subject = arguments.text("A fault", fault)
+        self._cluster._perform(Command("fail_disk", self._state.name, subject=subject))
+
+    def hold(self, gate: str) -> None:
+        """Make one kind of input wait: `synced` for its fsyncs, or `delivered` for messages."""
+        self._cluster._perform(Command("hold", self._state.name, subject=_known_gate(gate)))
+
+    def release(self, gate: str) -> None:
+        """Undo `hold`."""
+        self._cluster._perform(Command("release", self._state.name, subject=_known_gate(gate)))
 
     @property
     def _state(self) -> State:
@@ -144,6 +179,12 @@ class TinyMember(TinyClientMethods, CommonMember):
             raise missing_attribute_error(self, name, MEMBER_ATTRIBUTES)
 
 
+def _known_gate(gate: str) -> str:
+    if arguments.text("The kind of input", gate) not in GATES:
+        raise unknown_name_error("gate", gate, GATES)
+    return gate
+
+
 class TinyMessage:
     """A message between two members of a `TinyCluster`."""
 
@@ -186,6 +227,29 @@ class TinyMessage:
         """Whether it has neither arrived nor been lost. After `back`, its ID may be another's."""
         envelope, _ = self._cluster._run.moment.wire.get(self._sent.id, (None, b""))
         return repr(envelope) == repr(self._sent.envelope)  # a replay has classes of its own
+
+    @property
+    def held(self) -> bool:
+        """Whether it is waiting for `release`."""
+        return self.in_flight and self._cluster._run.moment.is_held(self._sent.id)
+
+    def deliver(self) -> None:
+        """Deliver the message now, ahead of all others, even if it is held."""
+        self._require_in_flight()
+        self._cluster._forbid_hook()
+        self._cluster._perform(Command("deliver", message=self._sent.id))
+
+    def hold(self) -> None:
+        """Keep the message in flight, while later ones overtake it."""
+        if self._sent.is_lost_at_once:
+            return
+        self._require_in_flight()
+        self._cluster._perform(Command("hold", message=self._sent.id))
+
+    def release(self) -> None:
+        """Let a held message travel on."""
+        self._require_in_flight()
+        self._cluster._perform(Command("release", message=self._sent.id))
 
     def drop(self) -> None:
         """Lose the message. One that could never arrive is lost already."""

@@ -16,6 +16,7 @@ from learnetcd.hooks.programs.transport import URL_PREFIX, CommonTransport, chec
 from learnetcd.tiny_stepper.frontends.api.gateway import TinyCall
 from learnetcd.tiny_stepper.frontends.api.handles import TinyMember
 from learnetcd.tiny_stepper.narration.beats.moment import Command
+from learnetcd.tiny_stepper.simulator.faults import Link
 
 if TYPE_CHECKING:
     from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
@@ -59,7 +60,8 @@ class TinyProgram(CommonProgram):
             if client.status != "running":
                 sentences.append(f"{client} is {client.status}.")
             elif client.cuts:
-                sentences.append(f"{client} is cut off from {', '.join(sorted(client.cuts))}.")
+                members = {end for link in client.cuts for end in link} - {client.name}
+                sentences.append(f"{client} is cut off from {', '.join(sorted(members))}.")
         return sentences
 
 
@@ -76,8 +78,8 @@ class TinyClient(v3.Client):
         """Start a client that tries these members in order."""
         self.name = check_name(name)
         self.status: ClientStatus = "running"
-        self.cuts: set[str] = set()
-        """The members that it cannot reach."""
+        self.cuts: set[Link] = set()
+        """The links between it and the members that are cut."""
         urls = [URL_PREFIX + member.name.removeprefix("S") for member in members]
         latency = arguments.duration_range("latency_ms", latency_ms)
         super().__init__(urls, TinyTransport(cluster, self, latency))
@@ -129,8 +131,12 @@ class TinyTransport(CommonTransport):
         return self._client.status == "running"
 
     def can_send(self, member: int) -> bool:
-        """Whether a request would reach a member now, and so its response the client."""
-        return self.is_running and f"S{member}" not in self._client.cuts
+        """Whether a request would reach a member now."""
+        return self.is_running and (self.name, f"S{member}") not in self._client.cuts
+
+    def can_receive(self, member: int) -> bool:
+        """Whether a member's response would reach the client now."""
+        return self.is_running and (f"S{member}", self.name) not in self._client.cuts
 
     def new_call(self, member: int, request: HttpRequest) -> TinyCall:
         """Prepare a request."""

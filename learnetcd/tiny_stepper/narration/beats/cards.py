@@ -80,6 +80,8 @@ def _member(animation: Animation, state: State, world: World, diverges_at: int) 
         member = replace(member, membership="outside")
     if state.is_new and not state.has_left:
         return replace(member, is_new=True)
+    if state.name in world.faults.paused:
+        member = replace(member, paused=True)
     if state.timer:
         ticks_left, ticks = state.timer
         left_ms = ticks_left * world.tick_ms
@@ -116,6 +118,8 @@ def _sends_on_ticks(sources: Sources) -> bool:
 
 
 def _time_to_tick_ms(name: str, world: World) -> int | None:
+    if name in world.faults.paused:
+        return None
     for task in world.machines[name].tasks:
         for frame, _ in task.iter_await_frames():
             if task.name.endswith(".run_timer") and frame.f_code is trio.sleep_until.__code__:

@@ -14,6 +14,7 @@ from learnetcd.tiny_stepper.drawing.frames.drawing import (
 from learnetcd.tiny_stepper.narration.beats.cards import draw_members
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import Request
+from learnetcd.tiny_stepper.simulator.faults import GATES, Faults
 from learnetcd.tiny_stepper.simulator.loading.sources import IDS
 from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.tiny_stepper.simulator.world import Packet, World
@@ -26,6 +27,7 @@ from learnetcd.view_model.facts.messages import (
     client_message,
 )
 from learnetcd.view_model.facts.meters import empty_meter, read_meter
+from learnetcd.view_model.facts.network import connected_components
 from learnetcd.view_model.focus.key_messages import at_receiver
 from learnetcd.view_model.model.badges import is_old_reply
 
@@ -64,8 +66,9 @@ def draw(
     )
     links = []
     for link in frame.links:
-        is_up = {frame.name(link.a), frame.name(link.b)} not in world.cut_links
-        links.append(shared_link(link.a, link.b, a_to_b=is_up, b_to_a=is_up))
+        a, b = frame.name(link.a), frame.name(link.b)
+        a_to_b, b_to_a = (a, b) not in world.faults.cuts, (b, a) not in world.faults.cuts
+        links.append(shared_link(link.a, link.b, a_to_b=a_to_b, b_to_a=b_to_a))
     marks = [
         f"{name} stopped: {machine.failure.location or 'see Tasks'}"
         for name, machine in world.machines.items()
@@ -79,9 +82,9 @@ def draw(
         empty_meter=None if has_led else empty_meter(len(voters), quorum),
         voters=(("", voters),) if world.sources.is_whole else (),
         links=tuple(links),
-        groups=_groups(world),
+        groups=connected_components([member.id for member in members], links),
         violation=world.safety.violation,
-        marks=tuple(marks),
+        marks=(*marks, *_fault_marks(world.faults)),
         max_timeout_ms=_max_timeout_ms(animation, world),
     )
 
@@ -136,7 +139,8 @@ def messages(animation: Animation, world: World) -> tuple[model.Message, ...]:
 
 def drawn(animation: Animation, packet: Packet) -> model.Message:
     """A packet at rest on its link."""
-    return animation.message(packet.message, packet.key)
+    message = animation.message(packet.message, packet.key)
+    return replace(message, held=True) if packet.is_held else message
 
 
 def clients(
@@ -200,7 +204,8 @@ def client_flights(before: model.Frame, after: model.Frame) -> Iterator[model.Fl
         if client.id not in earlier and client.id > max(earlier, default=0):
             message = client_message(client, "request")
             yield model.Flight(message, departs=0, arrives=0.5, start=0, end=1, fate="arrives")
-        has_responded = client.state not in UNANSWERED and after.members[client.member - 1].up
+        member = after.members[client.member - 1]
+        has_responded = client.state not in UNANSWERED and member.up and not member.paused
         if has_responded and client != earlier.get(client.id):
             message = client_message(client, "response")
             yield model.Flight(message, departs=0.5, arrives=1, start=0, end=1, fate="arrives")
@@ -266,12 +271,13 @@ def _client(request: Request) -> model.Client:
     return model.Client(request.id, member, request.label, state, response.text, request.client)
 
 
-def _groups(world: World) -> tuple[tuple[int, ...], ...]:
-    """The sides of a partition. One cut link among three members makes none."""
-    reachable = {
-        tuple(IDS[other] for other in world.machines if {name, other} not in world.cut_links)
-        for name in world.machines
-    }
-    if len(reachable) == 1 or sum(map(len, reachable)) != len(world.machines):
-        return ()
-    return tuple(sorted(reachable))
+def _fault_marks(faults: Faults) -> Iterator[str]:
+    """The faults that no picture shows."""
+    for name, fault in sorted(faults.disks):
+        yield f"{name}'s disk lies" if fault == "lying" else f"{name}'s next write tears"
+    for name, subject in sorted(faults.holds):
+        yield (
+            f"{name}'s {GATES[subject]} are held"
+            if subject in GATES
+            else f"{name}→{subject} is held"
+        )

@@ -10,6 +10,7 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.narration.beats.details import Details
 from learnetcd.tiny_stepper.narration.captions.words import Statement
 from learnetcd.tiny_stepper.simulator.client import CLIENT, Request, RequestVerb, Response
+from learnetcd.tiny_stepper.simulator.faults import Faults, Link, both_ways
 from learnetcd.tiny_stepper.simulator.loading.guard import Failure
 from learnetcd.tiny_stepper.simulator.state import State, newest_roster
 from learnetcd.util.text import text_to_bytes
@@ -18,12 +19,17 @@ from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.task_outline import TaskOutline
 from learnetcd.view_model.run import Verb
 
+ProgramVerb = Literal[
+    "next", "delete", "watch", "duplicate", "restore", "release", "fail_disk", "timers"
+]
+"""The verbs that are no view's action."""
+
 
 @dataclass(frozen=True)
 class Command:
     """What the user has done. A run is determined by its sources, its seed and its commands."""
 
-    verb: Verb | Literal["start", "next", "delete", "watch", "duplicate", "restore"]
+    verb: Verb | ProgramVerb | Literal["start"]
     name: str = ""
     message: str = ""
     """The ID that the stage has for it."""
@@ -35,6 +41,12 @@ class Command:
     groups: tuple[tuple[str, ...], ...] = ()
     links: frozenset[frozenset[str]] = frozenset()
     """The links that a partition cuts, besides those between its groups."""
+    one_way_links: frozenset[Link] = frozenset()
+    """Those that it cuts only from the first member to the second."""
+    subject: str = ""
+    """What a member holds or releases: a gate, or its link to a peer. Or its disk's fault."""
+    timeouts_ms: tuple[tuple[str, int], ...] = ()
+    """Members, each with its new election timeout."""
     until_ms: int | None = None
     """The time beyond which "next" must not run."""
     options: Mapping[str, str] = field(default_factory=dict)
@@ -81,6 +93,13 @@ def operate(operation: str, name: str = "", key: str = "", value: str | None = N
     return Command(OPERATIONS[operation], name, key=key, value=value, operation=operation)
 
 
+def cutting(cuts: frozenset[Link], name: str = "") -> Command:
+    """The command after which exactly these links are cut."""
+    one_way = frozenset((a, b) for a, b in cuts if (b, a) not in cuts)
+    links = frozenset(map(frozenset, cuts - one_way))
+    return Command("partition" if cuts else "heal", name, links=links, one_way_links=one_way)
+
+
 def v3_command(request: object, name: str = "", client: str = CLIENT) -> Command:
     """The command that sends a v3 request, or creates a watcher."""
     command = Command("put", name, client=client, v3=api.encode(request))
@@ -115,19 +134,21 @@ class Moment:
     """The members whose loops wait at a gate."""
     failures: Mapping[str, Failure]
     is_quiet: bool
-    """Nothing but heartbeats is under way."""
+    """Nothing but heartbeats is under way, apart from what is blocked."""
     note: str
     """Which of the student's code does not run, if any."""
     landmarks: tuple[object, ...]
     """What identifies its step in a run of other code, best first."""
     events: tuple[Event, ...]
     """With the stand-ins of `events.recorded`."""
-    cut_links: frozenset[frozenset[str]]
+    faults: Faults
     outline: TaskOutline | None
     requests: tuple[Request, ...] = ()
     """Each request so far. One that still waits is a copy, because it will change."""
     syncing: frozenset[str] = frozenset()
     """The members that wait for an fsync."""
+    blocked: frozenset[str] = frozenset()
+    """The busy members, and the IDs of the messages, that wait for a resume or a release."""
     next_message: str = ""
     """The ID of the message that the next step would deliver, if it would deliver one."""
     next_gate: str = ""
@@ -165,7 +186,8 @@ class Moment:
     @property
     def leader(self) -> str:
         """The running leader with the highest term, or ""."""
-        leaders = [state for state in self.states.values() if state.role == "leader"]
+        states = (state for state in self.states.values() if self.is_running(state.name))
+        leaders = [state for state in states if state.role == "leader"]
         return max(leaders, key=lambda state: (state.cluster, state.term)).name if leaders else ""
 
     @property
@@ -173,15 +195,15 @@ class Moment:
         """The leader, unless a peer is in a later term, or a majority can elect another."""
         if not self.leader:
             return ""
-        side = self.side_of(self.leader)
-        running = [name for name in newest_roster(self.states) if self.states[name].is_up]
-        for name in running:
-            if self.states[name].cluster != self.states[self.leader].cluster:
+        leader = self.states[self.leader]
+        cuts = self.faults.cuts
+        for name in filter(self.is_running, newest_roster(self.states)):
+            if self.states[name].cluster != leader.cluster:
                 continue
-            if name in side:
-                if self.states[name].term > self.states[self.leader].term:
-                    return ""
-            elif self.reaches_majority(name):
+            is_ahead = self.states[name].term > leader.term
+            if is_ahead and (name, leader.name) not in cuts:
+                return ""
+            if (is_ahead or (leader.name, name) in cuts) and self.reaches_majority(name):
                 return ""
         return self.leader
 
@@ -192,23 +214,39 @@ class Moment:
             return False
         roster = newest_roster(self.states)
         side = (self.states[name] for name in self.side_of(self.leader) if name in roster)
-        return len({state.applied_index for state in side if state.is_up}) == 1
+        return len({state.applied_index for state in side if self.is_running(state.name)}) == 1
+
+    def is_running(self, name: str) -> bool:
+        """Whether a member is neither down nor paused."""
+        return self.states[name].is_up and name not in self.faults.paused
 
     def reaches_majority(self, name: str) -> bool:
         """Whether most of a member's own roster is running, and on its side of any partition."""
         roster = self.states[name].roster or self.states
-        reached = [peer for peer in self.side_of(name) if self.states[peer].is_up]
+        reached = [peer for peer in self.side_of(name) if self.is_running(peer)]
         return 2 * len(set(reached).intersection(roster)) > len(roster)
+
+    def is_held(self, message_id: str) -> bool:
+        """Whether a message is in flight, and waits to be released."""
+        return any(one.id == message_id and one.held for one in self.beat.after.messages)
+
+    def can_deliver(self, message_id: str) -> bool:
+        """Whether a message could arrive now. A held one stays in flight even if it could not."""
+        message, _ = self.wire[message_id]
+        is_cut = (message.sender, message.receiver) in self.faults.cuts
+        return self.is_running(message.receiver) and not is_cut
 
     def can_take_snapshot(self, name: str) -> bool:
         """Whether a member is free, and has applied an entry since its last snapshot."""
         state = self.states[name]
-        return name not in self.busy and state.applied_index > state.log.snapshot.index
+        is_free = self.is_running(name) and name not in self.busy
+        return is_free and state.applied_index > state.log.snapshot.index
 
-    def isolating(self, name: str) -> frozenset[frozenset[str]]:
+    def isolating(self, name: str) -> frozenset[Link]:
         """The links that are cut now, and all those of a member."""
-        return self.cut_links | {frozenset((name, peer)) for peer in self.states if peer != name}
+        links = (both_ways(name, peer) for peer in self.states if peer != name)
+        return self.faults.cuts.union(*links)
 
     def side_of(self, name: str) -> tuple[str, ...]:
         """A member, and those from which no partition separates it."""
-        return tuple(other for other in self.states if {name, other} not in self.cut_links)
+        return tuple(other for other in self.states if not self.faults.separates(name, other))

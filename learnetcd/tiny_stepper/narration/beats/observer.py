@@ -104,6 +104,8 @@ def _encode(text: str) -> bytes:
 
 
 def _need(request: Request, world: World, outdated: Collection[str]) -> Need | None:
+    if request.name in world.faults.paused:
+        return needs.RESUME.of(request.id, request.name)
     if any(gate.request is request for gate in world.gates(request.name, "response")):
         return None
     if request.operation:  # it has several stages, and no single entry

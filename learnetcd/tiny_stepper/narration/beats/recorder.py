@@ -12,7 +12,7 @@ world executes the earlier commands again with `repeat`, which checks that they 
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from itertools import combinations
+from itertools import permutations
 from math import inf
 
 import trio
@@ -24,6 +24,7 @@ from learnetcd.tiny_stepper.narration.beats.details import details_of
 from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment, v3_command
 from learnetcd.tiny_stepper.narration.beats.observer import with_observations
 from learnetcd.tiny_stepper.narration.beats.stepper import Stepper
+from learnetcd.tiny_stepper.narration.captions.faults import with_lying_disk
 from learnetcd.tiny_stepper.narration.captions.membership import explain
 from learnetcd.tiny_stepper.narration.captions.reasons import common_reason, without_rule
 from learnetcd.tiny_stepper.narration.captions.steps import (
@@ -39,6 +40,7 @@ from learnetcd.tiny_stepper.narration.code_view.differences import differences_i
 from learnetcd.tiny_stepper.narration.code_view.outline import outline_of
 from learnetcd.tiny_stepper.narration.events.steps import events_of
 from learnetcd.tiny_stepper.narration.step import Step
+from learnetcd.tiny_stepper.simulator.client import NO_RESPONSE
 from learnetcd.tiny_stepper.simulator.loading.changes import view_of_changes
 from learnetcd.tiny_stepper.simulator.loading.recording import RECORDED_CLIENT
 from learnetcd.tiny_stepper.simulator.machine import Gate
@@ -129,11 +131,15 @@ class Recorder(Stepper):
             failures={
                 name: machine.failure for name, machine in machines.items() if machine.failure
             },
-            is_quiet=all(isinstance(item, Packet) and item.is_routine for item in world.pending),
+            is_quiet=_is_quiet(world),
             note=_server_note(world),
             landmarks=_landmarks(step),
             events=tuple(events_of(step, self._id)),
-            cut_links=frozenset(world.cut_links),
+            faults=world.faults,
+            blocked=frozenset(
+                self._id(item) if isinstance(item, Packet) else item.name
+                for item in filter(world.is_blocked, world.pending)
+            ),
             outline=None,
             requests=tuple(
                 replace(request) if request.response.state == "waiting" else request
@@ -188,11 +194,26 @@ class Recorder(Stepper):
                 return await self.take(step, partial(world.drop, packet))
             case "duplicate":
                 packet = self._packet(command.message)
-                step = Step("action", packet.message.receiver, packet)
+                step = Step("action", packet.message.receiver, packet, action="duplicate")
                 return await self.take(step, partial(world.duplicate, packet))
+            case "hold" | "release":
+                return await self._hold(command)
+            case "pause":
+                return await self.take(
+                    Step("action", name, action="pause"), partial(world.pause, name)
+                )
+            case "resume":
+                step = Step("action", name, action="resume")
+                return await self.take(step, partial(world.resume, name))
+            case "fail_disk":
+                step = Step("action", name, action="fail_disk")
+                return await self.take(step, partial(world.fail_disk, name, command.subject))
+            case "timers":
+                step = Step("action", action="timers", subject=" ".join(dict(command.timeouts_ms)))
+                return await self.take(step, partial(world.set_timers, command.timeouts_ms))
             case "cancel":
                 request = world.requests[command.request - 1]
-                step = Step("action", request.name, request=request)
+                step = Step("action", request.name, request=request, action="cancel")
                 return await self.take(step, partial(world.cancel, request))
             case "put" | "get" | "delete" | "watch":
                 request = command.as_request(len(world.requests) + 1)
@@ -211,11 +232,24 @@ class Recorder(Stepper):
                 return await self.take(Step("backup", names[0]), restore)
             case "partition" | "heal":
                 sides = {member: group for group in command.groups for member in group}
-                pairs = combinations(world.machines, 2)
-                links = {frozenset((a, b)) for a, b in pairs if sides.get(a) != sides.get(b)}
-                links |= command.links
+                links = command.one_way_links | {
+                    (a, b)
+                    for a, b in permutations(world.machines, 2)
+                    if sides.get(a) != sides.get(b) or {a, b} in command.links
+                }
                 step = Step("partition" if links else "heal")
                 return await self.take(step, partial(world.cut, links))
+
+    async def _hold(self, command: Command) -> Step:
+        world = self.world
+        is_held = command.verb == "hold"
+        step = Step("action", command.name, action="hold" if is_held else "release")
+        if command.message:
+            step.packet = self._packet(command.message)
+            step.name = step.packet.message.receiver
+            return await self.take(step, partial(world.hold_packet, step.packet, is_held=is_held))
+        step.subject = command.subject
+        return await self.take(step, partial(world.hold, step.name, step.subject, is_held=is_held))
 
     async def _start_all(self) -> None:
         await self.world.load()
@@ -241,7 +275,10 @@ class Recorder(Stepper):
         self._wait = None
         records_calls = world.records_calls
         while wait.steps < MAX_QUIET_STEPS:
-            gates = (item for item in world.pending if isinstance(item, Gate))
+            if request := world.overdue_request():
+                step = Step("action", request.name, request=request, action="give_up")
+                return await self.take(step, partial(world.cancel, request, NO_RESPONSE))
+            gates = (item for item in world.possible if isinstance(item, Gate))
             gate = next(gates, None) if command.prefers_gate else None
             item = gate or world.next_pending(command.delayed_links)
             if not item and world.now_ms >= wait.deadline_ms:
@@ -282,8 +319,10 @@ class Recorder(Stepper):
                 return step
             # The first tick may start to save a snapshot, behind which the others would pile up.
             while gates := self.world.gates(name, "fsync"):
+                if self.world.is_blocked(gates[0]):
+                    return await self.take(Step("idle"))
                 step = await self.advance(gates[0])
-                if step.effect or step.sent or step.applied:
+                if step.effect or step.sent or step.applied or step.cause == "crash":
                     return step
                 self.report(step)
         return await self.take(Step("idle"))
@@ -324,13 +363,14 @@ class Recorder(Stepper):
         words = explanation.words if explanation else describe(step, frame)
         citation = "" if explanation else cite(step)
         is_correct = self.world.sources.is_ours and not (step.failures or explanation)
-        cut_off = [peer for peer in step.after if {step.name, peer} in self.world.cut_links]
+        cut_off = [peer for peer in step.after if (step.name, peer) in step.faults.cuts]
         if is_correct and (common := common_reason(step, words, cut_off)):
             words, citation = common
         if not explanation:
             words = with_v3(self._with_whole_cluster(words, step, frame, arrived), step, self.world)
             citation = v3_citation(step, words, citation)
             words = with_tree(words, step, self.world)
+        words = with_lying_disk(words, step)
         if edited and not step.failures:
             words, citation = without_rule(words, edited.function), ""
         caption, why, label = words.caption, words.why, words.label
@@ -414,13 +454,16 @@ def _next_recorded(world: World) -> Command | None:
     recording = world.sources.recording
     if recording is None or any(request.expects_response for request in world.requests):
         return None
-    is_quiet = all(isinstance(item, Packet) and item.is_routine for item in world.pending)
     leaders = [state for state in world.states.values() if state.role == "leader"]
     left = (*recording.watches, *recording.requests)[world.replayed :]
-    if not (is_quiet and leaders and left):
+    if not (_is_quiet(world) and leaders and left):
         return None
     leader = max(leaders, key=lambda state: state.term).name
     return v3_command(api.decode(left[0]), leader, RECORDED_CLIENT)
+
+
+def _is_quiet(world: World) -> bool:
+    return all(isinstance(item, Packet) and item.is_routine for item in world.possible)
 
 
 def _handles_rejection(step: Step, arrived: Sequence[model.Message]) -> bool:
@@ -499,13 +542,14 @@ def _is_healthy(world: World) -> bool:
     if any(request.expects_response for request in world.requests):
         return False
     states = world.states
+    faults = world.faults
     return all(
         state.leader in states
         and states[state.leader].role == "leader"
-        and {state.name, state.leader} not in world.cut_links
+        and not faults.disturbs(state.leader, state.name)
         and state.name in (states[state.leader].roster or states)
         for state in states.values()
-        if state.is_up
+        if state.is_up and state.name not in faults.paused
     )
 
 
@@ -524,6 +568,8 @@ def _time_to_expiry_ms(world: World) -> float:
 
 def _has_only_routine(world: World) -> bool:
     """Whether the original code could only count ticks or exchange heartbeats in the next step."""
+    if world.faults.has_delays or world.faults.disks:
+        return False
     running = [state for state in world.states.values() if state.is_up]
     is_timer_due = any(state.timer[0] <= 1 for state in running if state.timer)
     if is_timer_due or any(state.durable != state.log for state in running):  # a snapshot, say

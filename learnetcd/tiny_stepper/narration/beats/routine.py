@@ -15,6 +15,9 @@ def classify(packet: Packet, step: Step, world: World) -> None:
     message = packet.message
     kind, _ = message_kind_and_label(message)
     is_outside_raft = type(message.body).__name__ in CLUSTER_NOUNS
+    if step.cause == "tick" and _repeats_waiting_message(packet, world):
+        packet.is_routine = packet.is_periodic = True
+        return
     if packet.is_planned or question_name(message.body) or is_outside_raft:
         return
     if kind == "other" and _is_confirming_a_read(world):
@@ -36,6 +39,18 @@ def classify(packet: Packet, step: Step, world: World) -> None:
         )
         if not (is_informative or cause.is_probe):
             packet.is_routine = packet.is_periodic = cause.is_periodic or cause.is_heartbeat
+
+
+def _repeats_waiting_message(packet: Packet, world: World) -> bool:
+    """A leader sends its entries again on every tick, and the copies pile up at a stalled peer."""
+    faults = world.faults
+    receiver = packet.message.receiver
+    waiting: list[Packet] = []
+    if packet.is_held or faults.delays_messages_to(receiver):
+        waiting = world.packets
+    elif faults.delays_fsyncs_of(receiver) and world.gates(receiver, "fsync"):
+        waiting = world.machines[receiver].inbox
+    return any(other is not packet and other.data == packet.data for other in waiting)
 
 
 def _is_confirming_a_read(world: World) -> bool:

@@ -2,7 +2,6 @@
 
 from collections.abc import Awaitable, Callable, Iterator
 from functools import partial
-from itertools import permutations
 
 from learnetcd.hooks.entry import Change
 from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
@@ -12,7 +11,7 @@ from learnetcd.tiny_stepper.narration.beats import frames
 from learnetcd.tiny_stepper.narration.beats.routine import classify
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.activity import Activity
-from learnetcd.tiny_stepper.simulator.client import CANCELED, CONNECTION_LOST, Request
+from learnetcd.tiny_stepper.simulator.client import CANCELED, CONNECTION_LOST, NO_RESPONSE, Request
 from learnetcd.tiny_stepper.simulator.loading.sources import IDS
 from learnetcd.tiny_stepper.simulator.machine import Gate
 from learnetcd.tiny_stepper.simulator.state import State, changes_after
@@ -31,6 +30,10 @@ class Stepper:
     async def advance(self, item: Packet | Gate) -> Step:
         """Deliver a packet, or open a gate."""
         if isinstance(item, Gate):
+            if item.kind == "fsync" and self.world.faults.disk_of(item.name) == "torn":
+                return await self.take(
+                    Step("crash", item.name), partial(self.world.crash, item.name)
+                )
             step = Step(item.kind, item.name, item.packet, item, item.request)
         else:
             step = Step("message", item.message.receiver, packet=item)
@@ -51,7 +54,9 @@ class Stepper:
         step.risk = self._risk(step.name)
         step.is_ruled_out = world.safety.is_ruled_out
         pending = set(world.pending)
-        cut_links = world.cut_links
+        held = {packet for packet in world.packets if packet.is_held}
+        cuts = world.faults.cuts
+        step.has_lying_disk = world.faults.disk_of(step.name) == "lying"
         contents = {name: machine.disk.contents() for name, machine in world.machines.items()}
         if cause:
             await cause()
@@ -61,7 +66,9 @@ class Stepper:
             contents[name] = set()
             self.animation.ids[name] = IDS[name]
             self.journal.statuses[name] = Status("down")
-        step.cut, step.healed = world.cut_links - cut_links, cut_links - world.cut_links
+        step.faults = world.faults
+        step.cut, step.healed = step.faults.cuts - cuts, cuts - step.faults.cuts
+        step.held = [packet for packet in world.packets if packet.is_held and packet not in held]
         step.has_written = {
             name
             for name, machine in world.machines.items()
@@ -119,13 +126,15 @@ class Stepper:
         for packet in step.sent:
             drawn = frames.drawn(self.animation, packet)
             journal.send(packet.message, drawn, is_routine=is_skipped or packet.is_routine)
+        for packet in step.held:
+            journal.hold(self._id(packet), is_routine=is_skipped or packet.is_routine)
         for name in step.failures:
             journal.stop(name, "stopped")
             journal.observe(name, _status(step.after[name]))
         for packet in step.lost:
             journal.lose(self._id(packet), is_routine=is_skipped or packet.is_routine)
         for request in step.finished:
-            if request.response in (CONNECTION_LOST, CANCELED):
+            if request.response in (CONNECTION_LOST, CANCELED, NO_RESPONSE):
                 journal.abandon(self._id(request))
             else:
                 id_ = f"response-{request.id}"
@@ -142,12 +151,15 @@ class Stepper:
             case "request" if step.request:
                 request = step.request
                 journal.request(self._id(request), request.client, step.name, request.label)
-            case "action" if step.packet:
+            case "action" if step.action == "duplicate":
                 journal.duplicate(self._id(step.packet), self._id(self.world.packets[-1]))
+            case "action" if step.action in ("pause", "resume"):
+                journal.handle(step.name)
+                journal.note(step.name, "paused" if step.action == "pause" else "resumed")
             case "crash":
                 journal.stop(step.name)
             case "partition" | "heal":
-                journal.cut((a, b) for link in self.world.cut_links for a, b in permutations(link))
+                journal.cut(step.faults.cuts)
 
     def _report_member(self, step: Step) -> None:
         journal = self.journal

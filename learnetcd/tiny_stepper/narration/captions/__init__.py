@@ -3,6 +3,6 @@
 The sentences that the full edition has too are in `learnetcd.view_model.wording`.
 
 Modules, in reading order: `words`, `changes`, `statements`, `arrivals`, `inputs`, `clients`,
-`steps`, `reasons`, `turns`; and for a whole member, `tree`, `membership`, `responses`, `questions`,
-`v3`.
+`faults`, `steps`, `reasons`, `turns`; and for a whole member, `tree`, `membership`, `responses`,
+`questions`, `v3`.
 """

@@ -10,6 +10,9 @@ from learnetcd.view_model.model.sentence import READER, Actor, Noun, Sentence, c
 
 def describe_request(step: Step, request: Request) -> Words:
     """A request has reached a member's HTTP server."""
+    if step.name in step.faults.paused:
+        caption = _say(wording.SENDS + ", which is paused.", request, "A client")
+        return Words(caption, label=short(request.label)).given("It waits in the socket.")
     ending = wording.AND_WAITS
     if request.verb == "watch":
         ending = wording.AND_WATCHES

@@ -4,6 +4,7 @@ from textwrap import shorten
 
 from learnetcd.tiny_stepper.narration.captions.changes import joined, other_changes
 from learnetcd.tiny_stepper.narration.captions.clients import describe_request, describe_response
+from learnetcd.tiny_stepper.narration.captions.faults import describe_action
 from learnetcd.tiny_stepper.narration.captions.inputs import describe_input
 from learnetcd.tiny_stepper.narration.captions.words import (
     Statement,
@@ -33,7 +34,6 @@ from learnetcd.view_model.model.sentence import Noun, Sentence, Suggestion, comp
 MAX_PROBLEM_LENGTH = 80
 
 FIRST_SNAPSHOT = "Index 1 of each log is a snapshot that lists the members."
-DUPLICATE = "The network duplicates a message from {sender} to {receiver}."
 SAVES_AND_SENDS = "{who} saves {entries} to disk, and only then sends {them} to {receivers}."
 
 CITATIONS: dict[Effect | Cause, str] = {
@@ -100,13 +100,8 @@ def describe(step: Step, frame: Frame) -> Words:
             lost = message_noun(step.packet)
             caption = compose(wording.LOST, sender=sender, message=lost, receivers=members(name))
             return Words(caption, "Nobody is notified. Raft must recover by sending again.")
-        case "action" if step.packet:
-            sender = members(step.packet.message.sender)
-            caption = compose(DUPLICATE, sender=sender, receiver=members(name))
-            return Words(caption, "Raft must be safe even if a message arrives twice.")
-        case "action" if step.request:
-            caption = Sentence("The client cancels ", step.request.label, ".")
-            return Words(caption, "It disconnects, which does not undo anything that it has sent.")
+        case "action":
+            return with_lost_sends(describe_action(step, frame), step)
         case "partition":
             cuts = [(link.a, link.b) for link in frame.links if not link.a_to_b]
             cuts += [(link.b, link.a) for link in frame.links if not link.b_to_a]
@@ -128,7 +123,7 @@ def with_earlier_arrival(words: Words, step: Step) -> Words:
 
 def with_lost_sends(words: Words, step: Step) -> Words:
     """Add which of the member's messages are lost as soon as they are sent."""
-    lost = (packet.message for packet in step.lost)
+    lost = (packet.message for packet in step.lost if packet in step.sent)
     receivers = {message.receiver for message in lost if message.sender == step.name}
     if not receivers:
         return words
@@ -154,6 +149,8 @@ def _idle(step: Step) -> Words:
     states = step.after.values()
     if not any(state.is_up for state in states):
         return Words("Nothing happens, because no member is running.", "Restart a member.")
+    if step.faults.has_delays:
+        return Words(_heartbeats(step), "What is paused or held waits for you to let it continue.")
     leaders = [state for state in states if state.role == "leader"]
     if leaders:
         why = "This step skips the heartbeats and the replies that change nothing."

@@ -75,7 +75,7 @@ def with_v3(words: Words, step: Step, world: World) -> Words:
         return _of_request(words, step, step.request, world.requests)
     if lease := step.expired_lease:
         return _of_expiry(step, lease, world.requests, world.now_ms)
-    if step.cause in ("drop", "action") and step.is_about_questions:
+    if (step.cause == "drop" or step.action == "duplicate") and step.is_about_questions:
         return words._replace(rule=RETRY_RULE)
     if step.cause not in ("tick", "message", "proposal", "fsync"):
         return words

@@ -1,7 +1,6 @@
 """All events of a step, in order, and those that belong to clients and to the network."""
 
 from collections.abc import Callable, Iterator
-from itertools import permutations
 from typing import cast
 
 from learnetcd import events
@@ -42,6 +41,10 @@ def events_of(step: Step, id_of: Callable[[Packet], str]) -> Iterator[Event]:
         place = at(step.packet.message.receiver, SERVER, "{member} receives {kind} from {sender}.")
         yield events.MessageDelivered(*place, *about(step.packet))
     yield from _changes_of_links(step)
+    if step.action == "pause":
+        yield events.MemberPaused(*at(step.name, NETWORK, "{member} is paused."))
+    elif step.action == "resume":
+        yield events.MemberResumed(*at(step.name, NETWORK, "{member} resumes."))
     for own in step.by_member():
         yield from member_events(own)
     for packet in step.sent:
@@ -70,9 +73,9 @@ def _server_of(sent: Request) -> str:
 
 
 def _changes_of_links(step: Step) -> Iterator[Event]:
-    for name, peer in sorted(pair for link in step.cut for pair in permutations(link)):
+    for name, peer in sorted(step.cut):
         yield events.LinkCut(*at(name, NETWORK, "{member} no longer reaches {peer}."), member(peer))
-    for name, peer in sorted(pair for link in step.healed for pair in permutations(link)):
+    for name, peer in sorted(step.healed):
         yield events.LinkHealed(*at(name, NETWORK, "{member} reaches {peer} again."), member(peer))
 
 

@@ -170,7 +170,9 @@ def _peer_row(now: Moment, route: Route, name: str, *, v3: bool) -> BoardRow:
     card = Card()
     if not state.is_up:
         card = Card((Text("crashed", "bad"),), "bad")
-    elif {name, route.name} in now.cut_links:
+    elif name in now.faults.paused:
+        card = Card((FaultText("paused", "bad"),))
+    elif now.faults.separates(name, route.name):
         card = Card((FaultText(f"cut off from {route.name}", "bad"),))
     member = now.id_of(name)
     summary = _summary(state, _keys(state, v3=v3))

@@ -94,7 +94,7 @@ class Route:
         append = stage_id(self._row(self.leader, RAFT), "append")
         for message in now.beat.after.messages:
             sender, receiver = names.get(message.sender, ""), names.get(message.receiver, "")
-            if {sender, receiver} in now.cut_links:
+            if (sender, receiver) in now.faults.cuts:
                 continue
             if sender == self.leader and self.entry.index in message.entry_indexes:
                 state = now.states[receiver]
