@@ -5,6 +5,7 @@ from random import Random
 
 import pytest
 
+from learnetcd import TinyCluster
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, v3_command
 from learnetcd.tiny_stepper.narration.inside import with_inside
@@ -188,3 +189,17 @@ def check_under_faults(seed, size, steps):
 def test_the_captions_hold_under_faults(seed, size):
     run = check_under_faults(seed, size, steps=120)
     assert any(moment.beat.topic == "read-index" for moment in run.moments)
+
+
+def test_an_added_member_counts_toward_a_read_under_its_name():
+    tiny = TinyCluster(v3=True)
+    leader = tiny.wait_for_leader()
+    crashed = tiny.followers[0]
+    added = tiny.add_member()
+    tiny.put("x", "1")
+    crashed.crash()
+    read = tiny.get("x", wait=False)
+    tiny.isolate(next(one for one in tiny.followers if one not in (added, crashed)))
+    tiny.run(seconds=0.2)
+    assert not read.done
+    assert tiny._run.moment.states[leader.name].read_round.answered == {added.name}

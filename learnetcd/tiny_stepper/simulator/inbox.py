@@ -43,6 +43,8 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
             await machine.wait_at("proposal", command=item)
         elif packet and packet is not machine.world.arriving:
             await machine.wait_at("message", packet=packet)
+        if packet and machine.rounds:
+            machine.rounds.note_message(packet.message)
         machine.taken.append(packet or self._request_of(item))
         return item
 

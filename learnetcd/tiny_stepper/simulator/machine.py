@@ -19,7 +19,7 @@ from learnetcd.tiny_stepper.simulator.inbox import GatedInputs, find_stall
 from learnetcd.tiny_stepper.simulator.loading.guard import Failure, InterfaceError
 from learnetcd.tiny_stepper.simulator.loading.modules import Modules, client_url
 from learnetcd.tiny_stepper.simulator.outside.log_handlers import LogHandlers
-from learnetcd.tiny_stepper.simulator.read_rounds import rounds_of
+from learnetcd.tiny_stepper.simulator.read_rounds import Rounds
 from learnetcd.tiny_stepper.simulator.recovery import Recovery
 from learnetcd.tiny_stepper.simulator.senders import Senders
 from learnetcd.tiny_stepper.simulator.state import State, state_in_memory, with_both_stores
@@ -90,6 +90,8 @@ class Machine:
         """The inputs that its loop has taken since this list was last replaced."""
         self.last_input_ms = 0
         """When its loop last took an input, or else when it started."""
+        self.rounds: Rounds | None = None
+        """Those of its v3 reads and renewals. The core has none."""
         self.has_run = False
         self.log_handlers = LogHandlers()
         self.senders = Senders(self)
@@ -150,8 +152,8 @@ class Machine:
                     if sources.is_whole:
                         state = with_both_stores(state, self.member)
                     state = state.sharing(self.state)
-                if sources.is_whole:
-                    reads, leases = rounds_of(self.member, self.tasks)
+                if self.rounds:
+                    reads, leases = self.rounds.observe()
                     state = replace(state, read_round=reads, lease_round=leases)
                 state = self.world.rosters.complete(state, self.member)
                 stall = find_stall(self)
@@ -199,6 +201,8 @@ class Machine:
                 member = self._new_member()
                 self._gate_inputs(member)
                 self.member = member
+                if world.sources.is_whole:
+                    self.rounds = Rounds(self, member)
                 self.disk.is_starting = False
                 await member.run()
                 if not world.sources.is_whole:

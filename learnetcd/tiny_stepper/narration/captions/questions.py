@@ -1,6 +1,6 @@
 """The words for what v3 members ask each other without the log: see `tiny/v3/messages.py`.
 
-The code may have been edited, so each claim follows from what was sent, or from where a task waits.
+The code may have been edited, so each claim follows from what was sent, or from a member's state.
 """
 
 from learnetcd.tiny_stepper.drawing.frames.drawing import index_in

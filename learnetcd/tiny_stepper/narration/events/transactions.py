@@ -1,7 +1,8 @@
 """The comparisons of the transactions that a member has applied in a step.
 
-A step may apply several requests, and a state shows only the store after the last. So they are
-applied again, to the released store: an edit of `holds` does not change these events.
+A step may apply several requests, and a state shows only the store after the last. Its history does
+not say what each has met, because a compaction in the same step may have dropped that. So the
+released store applies them again: an edit of `holds` does not change these events.
 """
 
 from collections.abc import Iterator
@@ -11,7 +12,7 @@ from learnetcd import events
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import released
 from learnetcd.tiny_stepper.drawing.frames.v3_clients import compare_label, conditions_of
-from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace, Version
 from learnetcd.tiny_stepper.narration.events.recorded import V3_STORE, at
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import Request
@@ -23,7 +24,11 @@ def transaction_events(
     """One event for each transaction among the requests."""
     code = released()
     store = code.store()
-    store.restore(_snapshot(before))
+    store.revision, store.compact_revision = before.revision, before.compacted
+    # A comparison sees only the current version of a key.
+    store.history = [api.Event(_key_value(version)) for version in before.current.values()]
+    for lease_id, lease in before.leases.items():
+        store.grant(api.Grant(lease.ttl_s, lease_id))
     for request in requests:
         own = code.api.decode(api.encode(request))
         if isinstance(request, api.Txn):
@@ -41,6 +46,11 @@ def read_only_events(step: Step, request: Request) -> Iterator[events.Event]:
             yield _event(request.name, txn, results)
 
 
+def _key_value(version: Version) -> api.KeyValue:
+    key, revision, value, lease, number, created = version
+    return api.KeyValue(key, value or "", number, created, revision, lease)
+
+
 def _event(name: str, txn: api.Txn, results: tuple[bool, ...]) -> events.Event:
     findings = (
         f"{compare_label(compare)} is {'true' if holds else 'false'}"
@@ -50,13 +60,3 @@ def _event(name: str, txn: api.Txn, results: tuple[bool, ...]) -> events.Event:
     branch = "then" if all(results) else "else"
     place = at(name, V3_STORE, f"{{member}} takes the transaction's {branch} branch: {text}.")
     return events.TransactionCompared(*place, results, all(results))
-
-
-def _snapshot(keyspace: Keyspace) -> str:
-    """A snapshot with the current version of each key, which is all that a comparison sees."""
-    history = [
-        api.Event(api.KeyValue(key, value or "", number, created, revision, lease))
-        for key, revision, value, lease, number, created in keyspace.current.values()
-    ]
-    leases = [api.Lease(id_, lease.ttl_s) for id_, lease in keyspace.leases.items()]
-    return api.encode([keyspace.revision, keyspace.compacted, history, leases])
