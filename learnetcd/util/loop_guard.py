@@ -40,6 +40,8 @@ class LoopGuard:
         self.limit, self.grace_s = limit, grace_s
         self.progress: Callable[[], object] = lambda: None
         """The time of grace starts again whenever this returns something new."""
+        self.on_line: Callable[[str, int], None] | None = None
+        """It gets the file and the number of each line that begins. Other files cost no time."""
         self.is_paused = False
         self._checked_files: list[str] = []
         self.renew()
@@ -48,6 +50,7 @@ class LoopGuard:
             events = sys.monitoring.events
             sys.monitoring.register_callback(TOOL, events.JUMP, _on_event)
             sys.monitoring.register_callback(TOOL, events.PY_START, _on_event)
+            sys.monitoring.register_callback(TOOL, events.LINE, _on_line)
             sys.monitoring.set_events(TOOL, events.JUMP | events.PY_START)
             atexit.register(sys.monitoring.set_events, TOOL, 0)  # this module is then torn down
 
@@ -101,6 +104,8 @@ def _on_event(code: CodeType, source: int, target: int | None = None) -> object:
     for guard in _guards.get(get_ident(), ()):
         if file.startswith(guard.paths):
             if target is None:
+                if guard.on_line:
+                    sys.monitoring.set_local_events(TOOL, code, sys.monitoring.events.LINE)
                 guard.count_call()
             else:
                 guard.count()
@@ -109,3 +114,9 @@ def _on_event(code: CodeType, source: int, target: int | None = None) -> object:
         return None  # another thread needs it
     _ignored_files[file] = None
     return sys.monitoring.DISABLE
+
+
+def _on_line(code: CodeType, line: int) -> None:
+    for guard in _guards.get(get_ident(), ()):
+        if guard.on_line and not guard.is_paused:
+            guard.on_line(code.co_filename, line)

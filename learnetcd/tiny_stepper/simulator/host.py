@@ -177,7 +177,6 @@ def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None
     # No beat shows the codec, and recording it would double the cost of a message.
     unrecorded = sources.paths["codec"], sources.paths.get("v3.api")
     texts = {path: text for path, text in sources.texts.items() if path not in unrecorded}
-    guard.watch(guard.trace)  # `record` keeps it running
     with guard.loops, ending, code_view.record(texts) as calls:
         trio.run(serve, clock=clock, instruments=[Tracing(sources, guard, calls)])
 

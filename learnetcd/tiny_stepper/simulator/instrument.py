@@ -24,13 +24,12 @@ class Tracing(trio.abc.Instrument):
     def __init__(self, sources: Sources, guard: Guard, calls: list[Call]) -> None:
         self._paths = sources.texts
         self._guard = guard
-        self._is_ours = sources.is_ours
         self._calls = calls
         self._recorder: Any = sys.gettrace()
         self._running: tuple[Machine, Task] | None = None
         """The task that is being recorded."""
         self._worker_calls: list[Call] = []
-        guard.watch(None)
+        guard.watch(is_member=False)
 
     def before_task_step(self, task: Task) -> None:
         """Begin to trace a member's task, or stop before another task."""
@@ -42,16 +41,13 @@ class Tracing(trio.abc.Instrument):
             if machine.world.records_calls:
                 self._running = machine, task
                 tracer = self._record
-            elif not self._is_ours or self._guard.debugging.is_attached:
-                # Our own code needs no guard, because it neither blocks nor loops forever.
-                tracer = self._guard.trace
-        self._guard.watch(tracer)
+        self._guard.watch(tracer, is_member=machine is not None)
 
     def after_task_step(self, task: Task) -> None:
         """Stop recording. Tracing goes on, because the next task is often a member's too."""
         if machine := task.context.get(current_machine):
             if self._guard.debugging.debugger:  # it must not stop in trio's scheduler
-                self._guard.watch(None)
+                self._guard.watch(is_member=False)
             self._running = None
             machine.log_handlers.detach()
             machine.has_run = True

@@ -25,7 +25,6 @@ class Recovery:
         self._name = name
         self._peers = peers
         self._known = sources.recovered
-        self._tracer = None if sources.is_ours else guard.trace  # ours never loops or blocks
         self._is_ours = sources.is_ours
         self._is_whole = sources.is_whole
         self._shared = modules
@@ -59,7 +58,7 @@ class Recovery:
         # Ours keep no state in their modules, so those need to be executed only once.
         modules = self._modules if self._is_ours else self._modules.fork()
         try:
-            with hidden_process(), guard.watching(self._tracer):
+            with hidden_process(), guard.counting():
                 # A program's own classes may record their instances, so they must see no others.
                 modules.load_process(with_classes=False)
                 who = [self._name, list(self._peers)]

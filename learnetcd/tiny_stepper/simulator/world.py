@@ -207,7 +207,7 @@ class World:
     async def load(self) -> None:
         """Execute the modules, or raise `LoadError`."""
         try:
-            with self.guard.watching(self.guard.trace):
+            with self.guard.counting():
                 self.modules.load()
             if self.sources.is_whole:
                 names = self.sources.names
@@ -518,7 +518,7 @@ class World:
         """Call the hooks. Their errors are not the member's, so they do not stop it."""
         if not self.hooks or self.hook_error or not current_machine.get().is_caller_alive():
             return
-        with self.guard.watching(None):
+        with self.guard.calling_hook():
             try:
                 for hook in self.hooks:
                     hook(member, verb, subject)

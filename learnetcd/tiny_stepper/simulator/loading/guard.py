@@ -9,11 +9,11 @@ Left out: a call that never releases Python's global lock, such as `sum(itertool
 
 import ast
 import re
+import sys
 from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
-from types import FrameType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 import trio
 
@@ -78,6 +78,13 @@ class Failure:
         return f"{self.location}, in {self.function}: {self.problem}\n    {self.text}".rstrip()
 
 
+class _Mode(NamedTuple):
+    is_own_code: bool
+    """Whether the thread is running the student's code or a hook, as opposed to the engine."""
+    is_guarded: bool
+    tracer: TraceFunction | None
+
+
 class Guard:
     """Watches the code of one run."""
 
@@ -90,14 +97,14 @@ class Guard:
         self.total_lines = 0
         self._place = "", 0
         self.debugging = debugging
-        self._tracer: TraceFunction | None = None
-        self._is_own_code = False
-        """Whether the thread is running the student's code or a hook, as opposed to the engine."""
+        self._mode = _Mode(is_own_code=False, is_guarded=False, tracer=None)
         self.is_abandoned = False
         """Nobody waits for the thread any more, so no further line may run."""
         self.loops = LoopGuard(() if sources.is_ours else sources.texts, MAX_ITERATIONS)
         """The members' thread enters it."""
+        self.loops.on_line = self._count_line
         self._is_needed = not sources.is_ours
+        """Our own code neither loops forever nor blocks."""
 
     @property
     def place(self) -> Place:
@@ -108,51 +115,44 @@ class Guard:
         """Allow another `MAX_ITERATIONS`."""
         self.loops.renew()
 
-    def watch(self, tracer: TraceFunction | None) -> None:
-        """Set a trace function that calls `trace`, or None. Python removes one that raises."""
-        self._trace_with(tracer, is_own_code=tracer is not None)
+    def watch(self, tracer: TraceFunction | None = None, *, is_member: bool) -> None:
+        """Guard what runs next if it is a member's code. Record it, if there is a tracer."""
+        self._switch(_Mode(is_member, is_member, tracer))
+
+    def counting(self) -> AbstractContextManager[None]:
+        """Guard a block of the member's code, without recording it.
+
+        Tracing stays on or off, because after each switch, Python instruments every function again.
+        """
+        tracer = _ignore if self._mode.tracer else None
+        return self._in_mode(_Mode(is_own_code=True, is_guarded=True, tracer=tracer))
+
+    def calling_hook(self) -> AbstractContextManager[None]:
+        """Neither guard nor record a block. A debugger stays."""
+        return self._in_mode(_Mode(is_own_code=True, is_guarded=False, tracer=None))
 
     @contextmanager
-    def watching(self, tracer: TraceFunction | None) -> Iterator[None]:
-        """Use another trace function in a block. With None, as for a hook, a debugger stays."""
-        previous = self._tracer
-        was_own_code = self._is_own_code
-        self._trace_with(tracer, is_own_code=True)
+    def _in_mode(self, mode: _Mode) -> Iterator[None]:
+        previous = self._mode
+        self._switch(mode)
         try:
             yield
         finally:
-            self._trace_with(previous, is_own_code=was_own_code)
+            self._switch(previous)
 
-    def counting(self) -> AbstractContextManager[None]:
-        """Count the lines of a block, without recording them.
-
-        Our own code neither loops forever nor blocks, so it needs no count. Tracing then stays on
-        or off, because after each switch, Python instruments every function again.
-        """
-        if self._is_needed:
-            return self.watching(self.trace)
-        return self.watching(_ignore if self._tracer else None)
-
-    def _trace_with(self, tracer: TraceFunction | None, *, is_own_code: bool) -> None:
-        self._tracer = tracer
-        self._is_own_code = is_own_code
-        has_debugger = self.debugging.switch(is_own_code=is_own_code)
-        self.debugging.is_guarded = tracer is not None and not has_debugger
+    def _switch(self, mode: _Mode) -> None:
+        self._mode = mode
+        has_debugger = self.debugging.switch(is_own_code=mode.is_own_code)
+        self.debugging.is_guarded = mode.is_guarded and self._is_needed and not has_debugger
         self.loops.is_paused = not self.debugging.is_guarded
-        if not has_debugger:
-            set_trace(tracer)
+        if not has_debugger and sys.gettrace() != mode.tracer:
+            set_trace(mode.tracer)
 
-    def trace(self, frame: FrameType, event: str, _argument: object) -> Any:  # noqa: ANN401 (itself, or None)
-        """Count a line; see `sys.settrace`."""
-        path = frame.f_code.co_filename
-        if path not in self._sources.texts:
-            return None
-        if event == "line":
-            self.total_lines += 1
-            self._place = path, frame.f_lineno
-            if self._blocking or self.is_abandoned:
-                self._check(self.place)
-        return self.trace
+    def _count_line(self, path: str, line: int) -> None:
+        self.total_lines += 1
+        self._place = path, line
+        if self._blocking or self.is_abandoned:
+            self._check(self.place)
 
     def _check(self, place: Place) -> None:
         if place in self._blocking and self.total_lines >= self._blocking[place]:

@@ -1,7 +1,7 @@
 """A user's debugger, in the thread of a run.
 
-The guard and the Code tab need the thread's trace function, and so does a debugger, which takes
-precedence. It is switched off in hidden runs, so a replay does not stop again. A console's prompt
+The Code tab needs the thread's trace function, and so does a debugger, which takes precedence.
+It is switched off in hidden runs, so a replay does not stop again. A console's prompt
 is shown by the caller's thread, which has the terminal or the notebook's cell, and receives Ctrl+C.
 
 Left out: after a breakpoint, nothing detects an endless loop until that task's next `await`.
@@ -50,7 +50,7 @@ class Debugging:
         self.inbox: SimpleQueue[Question | None] = SimpleQueue()
         """Wakes up the caller's thread. None means that its call may have finished."""
         self.is_guarded = False
-        """Whether the guard is tracing the student's code."""
+        """Whether the guard is watching the student's code."""
         self.has_traced = False
         """Whether a debugger has taken the guard's place during the current job."""
         self._enabled: Console | Editor | None = None
