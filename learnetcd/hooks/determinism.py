@@ -23,6 +23,9 @@ class OldestFirst(Random):
         tasks.reverse()
 
 
+_OLDEST_FIRST = OldestFirst()
+
+
 @contextmanager
 def deterministic(seed: str) -> Iterator[None]:
     """Make a trio run in this block depend only on the seed."""
@@ -34,7 +37,7 @@ def deterministic(seed: str) -> Iterator[None]:
 def ordered_scheduling() -> Iterator[None]:
     """Make trio run its tasks in the same order each time."""
     # trio has no public switch for this. pytest-trio and Hypothesis use the same two variables.
-    settings = {"_ALLOW_DETERMINISTIC_SCHEDULING": True, "_r": OldestFirst()}
+    settings = {"_ALLOW_DETERMINISTIC_SCHEDULING": True, "_r": _OLDEST_FIRST}
     with _lock, ExitStack() as restore:
         for name, value in settings.items():
             restore.callback(setattr, scheduler, name, getattr(scheduler, name))

@@ -95,7 +95,18 @@ class Step:
 
     def by_member(self) -> list[Step]:
         """The same step, once about each member. A tick can change all of them."""
-        return [replace(self, name=name) for name in self.after]
+        return [self._about(name) for name in self.after]
+
+    def by_active_member(self) -> list[Step]:
+        """The same, without the other members whose tasks have not run."""
+        return [
+            self._about(name)
+            for name, state in self.after.items()
+            if name == self.name or state is not self.before[name]
+        ]
+
+    def _about(self, name: str) -> Step:
+        return Step(**vars(self) | {"name": name})
 
     @property
     def received(self) -> list[Packet]:
@@ -131,6 +142,8 @@ class Step:
     def expired_lease(self) -> int:
         """A lease whose revocation a leader has appended by itself, or 0."""
         if self.cause != "tick":
+            return 0
+        if all(state.log == self.before[name].log for name, state in self.after.items()):
             return 0
         entries = (entry for own in self.by_member() for entry in own.appended)
         return next((lease for entry in entries for lease in expired_in(entry.command)), 0)

@@ -7,12 +7,13 @@ from typing import Literal
 
 from trio.lowlevel import Task, current_task
 
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.code import Call, call_of
 
 Verb = Literal["runs", "resumes", "wakes", "unblocks", "starts", "sends", "waits"]
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class TaskEvent:
     """Something that a task does in a call."""
 

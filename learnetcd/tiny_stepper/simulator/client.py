@@ -216,8 +216,8 @@ async def serve_message(machine: Machine, packet: Packet) -> None:
     data = packet.data
     world = machine.world
     is_unseen = not (world.records_calls or world.guard.debugging.is_attached)
-    if packet.is_periodic and is_unseen and world.sources.is_ours:
-        # HTTP is a third of an idle cluster's cost, and our own server would only pass it on.
+    if is_unseen and world.sources.is_ours:
+        # HTTP is a third of a message's cost, and our own server would only pass it on.
         with suppress(trio.WouldBlock):
             machine.member.inbox.send_nowait(machine.modules.codec.decode(data))
             return

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, TextIO
 import trio
 from trio.testing import MockClock
 
-from learnetcd.hooks.determinism import deterministic
+from learnetcd.hooks.determinism import ordered_scheduling
 from learnetcd.tiny_stepper.simulator.instrument import Tracing
 from learnetcd.tiny_stepper.simulator.loading.guard import Guard, Place
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
@@ -97,7 +97,7 @@ class Host:
         with (
             lending_console() as console,
             honoring_breakpoints(),
-            deterministic("tiny"),
+            ordered_scheduling(),
             redirect_stdout(self._stdout),
             redirect_stderr(self._stderr),
         ):

@@ -23,7 +23,7 @@ from learnetcd.tiny_stepper.simulator.read_rounds import Rounds
 from learnetcd.tiny_stepper.simulator.recovery import Recovery
 from learnetcd.tiny_stepper.simulator.senders import Senders
 from learnetcd.tiny_stepper.simulator.state import State, state_in_memory, with_both_stores
-from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Disk, current_disk
+from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Disk, FileState, current_disk
 from learnetcd.tiny_stepper.simulator.system.hiding import hidden
 from learnetcd.tiny_stepper.simulator.system.threads import fsync_delay
 from learnetcd.view_model.code import Call
@@ -76,6 +76,7 @@ class Machine:
         """None while it is down."""
         self.failure: Failure | None = None
         self.state = State(name)
+        self.files: tuple[FileState, ...] = ()
         self.activity = Activity()
         """What its tasks have done since this was last replaced."""
         self.worker_calls: WeakKeyDictionary[trio.lowlevel.Task, list[Call]] = WeakKeyDictionary()
@@ -139,7 +140,7 @@ class Machine:
         self.world.disconnect(self.name)
 
     def observe(self) -> None:
-        """Bring `state` up to date."""
+        """Bring `state` and `files` up to date."""
         guard, sources = self.world.guard, self.world.sources
         self.has_run = False
         if self.taken:
@@ -160,6 +161,7 @@ class Machine:
                 self.state = replace(state, stall=stall) if stall else state
             except BaseException as error:  # a student's code may raise anything
                 self._fail(error)
+        self.files = tuple(self.disk.files())
         if self.member is None:
             # If it cannot start, nothing shows that its entries are gone.
             old = self.state

@@ -13,7 +13,7 @@ from learnetcd.tiny_stepper.simulator.loading.modules import Modules
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.outside.log_handlers import hidden_process
 from learnetcd.tiny_stepper.simulator.state import State, log_of
-from learnetcd.tiny_stepper.simulator.system.disk import Disk, FileState, current_disk
+from learnetcd.tiny_stepper.simulator.system.disk import Disk, current_disk
 
 
 class Recovery:
@@ -29,18 +29,17 @@ class Recovery:
         self._is_whole = sources.is_whole
         self._shared = modules
         self._guard = guard
-        self._files: list[FileState] = []
+        self._files: dict[str, bytes] = {}
         self._state: State | None = State(name)
 
     def state(self, disk: Disk) -> State | None:
         """The member as it would start from what is durable, or None if it would fail to."""
-        copy = disk.synced()
-        files = list(copy.files())
+        files = disk.durable_files()
         if files != self._files:
             self._files = files
-            key = (self._name, *((file.name, sha256(file.data).digest()) for file in files))
+            key = (self._name, *((path, sha256(data).digest()) for path, data in files.items()))
             if key not in self._known:
-                self._known[key] = copy_context().run(self._recover, copy)
+                self._known[key] = copy_context().run(self._recover, disk.synced())
             self._state = self._known[key]
         return self._state
 
@@ -59,11 +58,8 @@ class Recovery:
         modules = self._modules if self._is_ours else self._modules.fork()
         try:
             with hidden_process(), guard.counting():
-                # A program's own classes may record their instances, so they must see no others.
-                modules.load_process(with_classes=False)
-                who = [self._name, list(self._peers)]
-                if self._is_whole:
-                    who = [modules.transport.Identity(0, self._name, "")]
+                modules.load_for_recovery()
+                who = [self._name, [] if self._is_whole else list(self._peers)]
                 raft = modules.new_member(self._name, who, _ignore, _ignore, Random(0)).raft
                 log = log_of(raft)
                 vote = getattr(raft, "voted_for", modules.saved_vote)

@@ -5,7 +5,7 @@ count toward a majority are added if the class keeps them as the tiny edition do
 """
 
 from collections.abc import Mapping, Sized
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from enum import Enum
 from functools import lru_cache
 from operator import attrgetter
@@ -18,6 +18,7 @@ from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace, watcher_
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import text_of
 from learnetcd.tiny_stepper.simulator.loading.guard import InterfaceError, OtherDesignError
 from learnetcd.tiny_stepper.simulator.read_rounds import ReadRound
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.facts.meters import majority
 
 ROLES = ("follower", "candidate", "leader")
@@ -26,7 +27,7 @@ _entry = lru_cache(maxsize=4096)(Entry)
 """Each step copies and compares whole logs, which is quick if equal entries are one object."""
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Log:
     """A snapshot, and the entries after it."""
 
@@ -82,7 +83,7 @@ class StoreKeys(NamedTuple):
     """How many changes the store has counted, if it counts them."""
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class State:
     """One member. Two states are equal if nothing but a timer or a count has changed."""
 

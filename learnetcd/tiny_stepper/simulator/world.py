@@ -489,7 +489,8 @@ class World:
             packet.is_planned = self.copies is not None and copies > 0
             packet.is_dropped = not copies
             self.sent.append(packet)
-            self.machines[name].activity.add_send(packet.number)
+            if self.records_calls:
+                self.machines[name].activity.add_send(packet.number)
             if copies and self._can_arrive(packet):
                 packet.is_held = packet.link in self.faults.holds
                 self.pending.append(packet)

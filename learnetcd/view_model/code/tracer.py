@@ -76,7 +76,7 @@ class TracedSource:
                 self.statements.update(dict.fromkeys(own_lines(child), child))
 
 
-parse_source = lru_cache(maxsize=32)(TracedSource)
+parse_source = lru_cache(maxsize=128)(TracedSource)
 
 
 def own_lines(statement: ast.AST) -> range:

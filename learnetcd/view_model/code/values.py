@@ -11,12 +11,14 @@ import operator
 from collections import Counter
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, fields, is_dataclass
+from dataclasses import fields, is_dataclass
 from enum import Enum
 from inspect import getattr_static
 from itertools import islice
 from types import FrameType, MemberDescriptorType
 from typing import Any
+
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 MAX_WIDTH = 56
 MAX_ITEMS = 5
@@ -43,7 +45,7 @@ OPERATORS: dict[type[ast.AST], tuple[str, Callable[[Any, Any], object]]] = {
 UNREADABLE = (LookupError, AttributeError, TypeError, ValueError, ArithmeticError)
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class ValueNote:
     """What to show beside a statement."""
 
@@ -53,7 +55,7 @@ class ValueNote:
     is_comparison: bool = False
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Reader:
     """Reads expressions in a frame."""
 

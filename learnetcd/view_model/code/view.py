@@ -10,9 +10,10 @@ known which statements did a call's *work*, those are decisive, with the conditi
 
 import ast
 from collections.abc import Sequence
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from typing import Any
 
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.source_lookup import source_of
 from learnetcd.view_model.code.abridging import FOLDED, abridge, omitted_statements
 from learnetcd.view_model.code.tracer import Call, CallSite, Check, own_lines
@@ -25,7 +26,7 @@ CLAUSE_INDENT = 4
 """How far a rule's clauses are indented from the statement that evaluates it."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class CodeLine:
     """One line of a function. Its texts may be the user's, so views must escape them."""
 
@@ -47,7 +48,7 @@ class CodeLine:
         return self.text.lstrip().startswith("#")
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class TracedStep:
     """Where the full edition's code ran, so that the tiny edition can repeat it."""
 
@@ -60,7 +61,7 @@ class TracedStep:
     """The lit box's name, if the picture shows only that part of the step."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class CodeView:
     """One call of a function on one member."""
 

@@ -10,11 +10,12 @@ browser. The words of its picture are in it too, so that all views say the same.
 """
 
 from collections.abc import Callable, Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from itertools import groupby
 from math import sqrt
 from typing import Literal, NamedTuple
 
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.board import Board
@@ -32,7 +33,7 @@ UNHURRIED_HOPS = 2
 Fate = Literal["arrives", "lost", "travels"]
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Flight:
     """The movement of one message during a beat."""
 
@@ -53,7 +54,7 @@ class Flight:
         return sorted({round(self.departs * hops), round(self.arrives * hops) - 1})
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Waypoint:
     """The cluster between two hops. Its frames have no messages: the flights show those."""
 
@@ -70,7 +71,7 @@ class Hop(NamedTuple):
     after: Frame
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Beat:
     """One cause and its effect. In the opening beat, nothing moves and `first > last`."""
 

@@ -6,9 +6,9 @@ These are the member's own beliefs, which may be outdated. What only an observer
 of its own, such as `outdated` or `conflicts`.
 """
 
-from dataclasses import dataclass
 from typing import Literal
 
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.labels.entries import is_no_op
 from learnetcd.view_model.model.kinds import MemberRole
 
@@ -17,7 +17,7 @@ NOT_STARTED = "not started"
 EntryState = Literal["memory", "disk", "committed"]
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Tile:
     """One entry in one member's log."""
 
@@ -45,7 +45,7 @@ class Tile:
         return is_no_op(self.text)
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Progress:
     """What a leader knows about another member's log (Raft Figure 2)."""
 
@@ -54,7 +54,7 @@ class Progress:
     next_index: int
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Copies:
     """What a leader knows, from which the meter of any of its entries follows."""
 
@@ -66,7 +66,7 @@ class Copies:
     """The voters never change, so a commit without their majority is a mistake worth showing."""
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Member:
     """One member. For a member that is down, the term and the log are those on its disk."""
 

@@ -6,15 +6,15 @@ It has only what its owner has heard, so a copy whose acknowledgment is in fligh
 `facts.meters` builds and words them.
 """
 
-from dataclasses import dataclass
 from typing import Literal
 
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.view_model.labels import width_in_cells
 
 MeterKind = Literal["votes", "commit", "read"]
 
 
-@dataclass(frozen=True, slots=True)
+@fast_dataclass(frozen=True, slots=True)
 class Meter:
     """A count toward a majority: of votes, of an entry's copies, or of a read's confirmations."""
 

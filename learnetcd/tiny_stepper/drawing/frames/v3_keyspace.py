@@ -1,8 +1,10 @@
 """A v3 store, copied out of its objects. No method of the student's is called."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import field
 from typing import Any, NamedTuple
+
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 
 class Version(NamedTuple):
@@ -18,7 +20,7 @@ class Version(NamedTuple):
     create_revision: int = 0
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Lease:
     """A lease, and when it runs out on one member's clock."""
 
@@ -27,7 +29,7 @@ class Lease:
     """Only a leader has one, and a new lease gets it at the leader's next tick."""
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Keyspace:
     """The history and the leases of one store."""
 

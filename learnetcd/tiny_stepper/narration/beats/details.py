@@ -50,7 +50,7 @@ def details_of(machine: Machine) -> Details:
     """Describe a member as it is now."""
     tasks = tuple(map(sys.intern, _tasks(machine)))  # most steps repeat the same lines
     world = machine.world
-    return Details(machine.state, tuple(machine.disk.files()), tasks, world.now_ms, world.uses_v3)
+    return Details(machine.state, machine.files, tasks, world.now_ms, world.uses_v3)
 
 
 def _store(state: State, now_ms: int, *, uses_v3: bool) -> list[str]:

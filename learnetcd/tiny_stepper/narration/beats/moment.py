@@ -1,7 +1,7 @@
 """What a run consists of: the user's commands, and the moment after each."""
 
 from collections.abc import Mapping
-from dataclasses import dataclass, field, replace
+from dataclasses import field, replace
 from functools import cached_property
 from typing import Any, Literal
 
@@ -13,6 +13,7 @@ from learnetcd.tiny_stepper.simulator.client import CLIENT, Request, RequestVerb
 from learnetcd.tiny_stepper.simulator.faults import Faults, Link, both_ways
 from learnetcd.tiny_stepper.simulator.loading.guard import Failure
 from learnetcd.tiny_stepper.simulator.state import State, newest_roster
+from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.text import text_to_bytes
 from learnetcd.view_model import model
 from learnetcd.view_model.code import CodeView
@@ -25,7 +26,7 @@ ProgramVerb = Literal[
 """The verbs that are no view's action."""
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Command:
     """What the user has done. A run is determined by its sources, its seed and its commands."""
 
@@ -122,7 +123,7 @@ def as_v3(command: Command) -> Command:
     return replace(command, v3=api.encode(api.Put(key, value) if command.verb == "put" else read))
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Moment:
     """The run after a command. It shares nothing with the world, which may move on or end."""
 

@@ -15,6 +15,7 @@ from learnetcd.tiny_stepper.simulator.client import CANCELED, CONNECTION_LOST, N
 from learnetcd.tiny_stepper.simulator.loading.sources import IDS
 from learnetcd.tiny_stepper.simulator.machine import Gate
 from learnetcd.tiny_stepper.simulator.state import State, changes_after
+from learnetcd.tiny_stepper.simulator.system.disk import has_new_contents, risk_of
 from learnetcd.tiny_stepper.simulator.world import Packet, World
 from learnetcd.view_model.model.occurrences import ChangeKind
 
@@ -57,13 +58,13 @@ class Stepper:
         held = {packet for packet in world.packets if packet.is_held}
         cuts = world.faults.cuts
         step.has_lying_disk = world.faults.disk_of(step.name) == "lying"
-        contents = {name: machine.disk.contents() for name, machine in world.machines.items()}
+        files = {name: machine.files for name, machine in world.machines.items()}
         if cause:
             await cause()
         for name in world.machines.keys() - step.before.keys():  # a roster has brought it in
             step.before[name] = world.machines[name].state
             step.taken[name] = []
-            contents[name] = set()
+            files[name] = ()
             self.animation.ids[name] = IDS[name]
             self.journal.statuses[name] = Status("down")
         step.faults = world.faults
@@ -72,7 +73,7 @@ class Stepper:
         step.has_written = {
             name
             for name, machine in world.machines.items()
-            if machine.disk.contents() - contents[name]
+            if has_new_contents(files[name], machine.files)
         }
         step.gates = [
             gate for gate in world.pending if isinstance(gate, Gate) and gate not in pending
@@ -198,7 +199,7 @@ class Stepper:
         return self.animation.message_id(item.message, item.key)
 
     def _risk(self, name: str) -> str:
-        return self.world.machines[name].disk.risk() if name else ""
+        return risk_of(self.world.machines[name].files) if name else ""
 
 
 def _answers_old_term(packet: Packet, step: Step) -> bool:

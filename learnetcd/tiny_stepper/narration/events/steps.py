@@ -45,7 +45,7 @@ def events_of(step: Step, id_of: Callable[[Packet], str]) -> Iterator[Event]:
         yield events.MemberPaused(*at(step.name, NETWORK, "{member} is paused."))
     elif step.action == "resume":
         yield events.MemberResumed(*at(step.name, NETWORK, "{member} resumes."))
-    for own in step.by_member():
+    for own in step.by_active_member():
         yield from member_events(own)
     for packet in step.sent:
         place = at(packet.message.sender, MEMBER, "{member} sends {kind} to {receiver}.")
@@ -81,7 +81,7 @@ def _changes_of_links(step: Step) -> Iterator[Event]:
 
 def _expiries(step: Step) -> Iterator[Event]:
     """Of the leases that run out together, some may wait for the leader's next entry."""
-    for own in step.by_member():
+    for own in step.by_active_member():
         entries = own.appended if own.old.role == own.new.role == "leader" else ()
         for lease in (lease for entry in entries for lease in expired_in(entry.command)):
             place = at(own.name, V3_MEMBER, "{member} finds that lease {lease:x} has expired.")

@@ -232,9 +232,9 @@ def _is_of_socket(name: str) -> bool:
 
 def _blocking_lines(sources: Sources) -> Iterator[Place]:
     """The lines that are known to wait. They would slow every step."""
-    for path, text in sources.texts.items():
-        for number, statement in parse_source(text).statements.items():
+    for path in sources.texts.keys() - sources.paths.values():
+        for number, statement in parse_source(sources.texts[path]).statements.items():
             match statement:
                 case ast.Expr(ast.Call(called)) | ast.Assign(value=ast.Call(called)):
-                    if path not in sources.paths.values() and ast.unparse(called) in SLEEPS:
+                    if ast.unparse(called) in SLEEPS:
                         yield Place(path, number)

@@ -145,16 +145,30 @@ class Modules:
 
         self._modules["codec"] = SimpleNamespace(**vars(self.codec) | {"decode": decode_once})
 
-    def load_process(self, *, with_classes: bool = True) -> None:
-        """Execute what a member needs, with the classes that were given or with the folder's."""
+    def load_process(self) -> None:
+        """Execute what a member needs, and use any classes that were given."""
+        self._load_core()
+        self.raft_class = self._given_raft or self.raft_class
+        self.member_class = self._sources.member or self.member_class
+        if self._sources.is_whole:
+            self.member_class = self._module("etcd").Etcd
+
+    def load_for_recovery(self) -> None:
+        """Execute only what it takes to read a disk.
+
+        A program's own classes may record their instances, so they must see no others. A whole
+        member recovers its Raft as the core does, and its stores would take ever longer to fill.
+        """
+        self._load_core()
+        if self._sources.is_whole:
+            methods = {"apply_committed": lambda _self: None}
+            self.member_class = type("Member", (self.member_class,), methods)
+
+    def _load_core(self) -> None:
         self.wal = self._module("wal")
         self.member = self._module("member")
         self.raft_class: Any = getattr(self.member, "Raft", None)
-        if with_classes and self._given_raft:
-            self.raft_class = self._given_raft
-        self.member_class = (with_classes and self._sources.member) or self.member.Member
-        if self._sources.is_whole:
-            self.member_class = self._module("etcd").Etcd
+        self.member_class: Any = self.member.Member
 
     def load_server(self) -> None:
         """Execute the server. Ours stands in for one whose handlers have other names."""

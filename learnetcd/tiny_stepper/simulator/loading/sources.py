@@ -230,7 +230,7 @@ def released_sources(
     )
 
 
-@lru_cache(maxsize=32)
+@lru_cache(maxsize=256)
 def compile_text(text: str, path: str) -> CodeType:
     """Compile a module."""
     return compile(text, path, "exec", dont_inherit=True)

@@ -11,7 +11,7 @@ was not synced. Of the possible outcomes, this disk chooses a harmful one.
 Left out: a new directory is durable at once, and a file's bytes reach the disk in order.
 """
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextvars import ContextVar
 from dataclasses import dataclass
 from itertools import count
@@ -120,22 +120,13 @@ class Disk:
                     has_durable_name=directory.durable.get(name) is file,
                 )
 
-    def contents(self) -> set[bytes]:
-        """What the files hold, whatever their names, so that a rename changes nothing."""
-        return {_without_commits(file.data) for file in self.files() if file.data}
-
-    def risk(self) -> str:
-        """Why a power failure would do harm now, or ""."""
-        for file in self.files():
-            if not file.data.startswith(file.durable):
-                return f"{file.name} was being overwritten, which destroys its old contents."
-            if _without_commits(file.data) != _without_commits(file.durable):
-                return f"The end of {file.name} was only in the kernel's cache, and may be torn."
-            if file.data and not file.has_durable_name:
-                return (
-                    f"The name {file.name} was not durable: that takes an fsync of its directory."
-                )
-        return ""
+    def durable_files(self) -> dict[str, bytes]:
+        """What `synced` would copy, by path."""
+        return {
+            f"{path}/{name}": file.durable
+            for path, directory in self.directories.items()
+            for name, file in directory.durable.items()
+        }
 
     def synced(self) -> Disk:
         """A copy with only what is durable."""
@@ -165,6 +156,27 @@ class Disk:
             files = {name: Node(data(file)) for name, file in names(directory).items()}
             disk.directories[path] = Node(files)
         return disk
+
+
+def has_new_contents(old: Sequence[FileState], new: Sequence[FileState]) -> bool:
+    """Whether a file holds what none did before. A rename changes nothing."""
+    return old != new and not _contents(new) <= _contents(old)
+
+
+def risk_of(files: Iterable[FileState]) -> str:
+    """Why a power failure would do harm now, or ""."""
+    for file in files:
+        if not file.data.startswith(file.durable):
+            return f"{file.name} was being overwritten, which destroys its old contents."
+        if _without_commits(file.data) != _without_commits(file.durable):
+            return f"The end of {file.name} was only in the kernel's cache, and may be torn."
+        if file.data and not file.has_durable_name:
+            return f"The name {file.name} was not durable: that takes an fsync of its directory."
+    return ""
+
+
+def _contents(files: Iterable[FileState]) -> set[bytes]:
+    return {_without_commits(file.data) for file in files if file.data}
 
 
 def _without_commits(data: bytes) -> bytes:
