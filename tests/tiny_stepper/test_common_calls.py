@@ -6,7 +6,15 @@ from inspect import signature
 
 import pytest
 
-from learnetcd import Cluster, OutcomeUnknownError, TimeLimitError, TinyCluster, UserError, events
+from learnetcd import (
+    Cluster,
+    ImpossibleLogsError,
+    OutcomeUnknownError,
+    TimeLimitError,
+    TinyCluster,
+    UserError,
+    events,
+)
 from learnetcd.tiny.raft import Raft, RequestVoteReply
 from learnetcd.tiny_stepper.frontends.api.alternatives import (
     CLUSTER_ATTRIBUTES,
@@ -158,6 +166,35 @@ def test_a_lying_disk_loses_what_it_has_acknowledged(cluster):
     assert cluster.leader.match_index[follower] == 3
     follower.crash()
     assert follower.last_index == 2
+
+
+@pytest.mark.parametrize("edition", [Cluster, TinyCluster])
+def test_a_table_of_logs_is_repaired(edition):
+    cluster = edition.from_logs("1 2 / 1 2 (down) / 1 3")
+    assert [[entry.term for entry in member.log] for member in cluster] == [[1, 2], [1, 2], [1, 3]]
+    assert [member.role for member in cluster] == ["follower", "down", "follower"]
+    assert (cluster["S1"].term, cluster["S3"].log[1].key) == (4, "t3")
+    cluster["S3"].campaign()
+    cluster.run_until(lambda: cluster["S1"].store == {"t1": "", "t3": ""})
+    assert [event.first_index for event in cluster.trace(events.LogTruncated)][-1:] == [2]
+    assert cluster.violations == []
+    with pytest.raises(ImpossibleLogsError, match="cannot happen"):
+        edition.from_logs([[1, 1, 3], [1, 2, 3], [1]])
+    with pytest.raises(UserError, match="leave out size"):
+        edition.from_logs("1 / 1", size=2)
+
+
+def test_a_saved_run_goes_on_from_its_end(cluster, tmp_path):
+    cluster.put("x", "1")
+    cluster.followers[0].pause()
+    cluster.save(tmp_path / "run")
+    loaded = type(cluster).load(tmp_path / "run")
+    assert str(loaded) == str(cluster)
+    assert (loaded.put("x", "2"), loaded.now_ms) == (cluster.put("x", "2"), cluster.now_ms)
+    with pytest.raises(UserError, match="Cannot write"):
+        cluster.save(tmp_path / "missing" / "run")
+    with pytest.raises(UserError, match="missing"):
+        type(cluster).load(tmp_path / "missing")
 
 
 def test_why_repeats_the_step_that_decided_a_role_or_a_request():

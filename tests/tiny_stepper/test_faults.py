@@ -179,6 +179,8 @@ def test_a_run_with_random_faults_is_safe_and_can_be_repeated(seed, v3, tmp_path
     assert (cluster.violations, cluster._run.moment.failures) == ([], {})
     trace = list(map(str, cluster.trace()))
     fork = cluster.fork()
+    cluster.save(tmp_path / "run")
+    assert list(map(str, TinyCluster.load(tmp_path / "run").trace())) == trace
     for beat in cluster._run.beats():
         sentence, _, _ = without_suggestion(beat.caption).partition(" Nobody tells")
         assert 0 < len(sentence.split()) <= MAX_CAPTION_WORDS

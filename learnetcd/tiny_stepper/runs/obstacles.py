@@ -6,8 +6,10 @@ from learnetcd.tiny_stepper.simulator.faults import DISK_FAULTS, GATES
 
 
 def check_possible(command: Command, now: Moment) -> None:
-    """Raise `UserError`, whose first sentence is the obstacle. The command's member must exist."""
+    """Raise `UserError`, whose first sentence is the obstacle."""
     name = command.name
+    if name and name not in now.states:
+        raise unknown_name_error("member", name, now.states)
     match command.verb:
         case "pause" | "time_out" | "snapshot":
             _check_running(name, now)

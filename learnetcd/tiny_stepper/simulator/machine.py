@@ -116,13 +116,13 @@ class Machine:
         self._context.run(fsync_delay.set, partial(self.wait_at, "fsync"))
         self._context.run(self.world.nursery.start_soon, self._run)
 
-    def restore(self, found: Callable[[Modules], tuple[int, object]]) -> None:
-        """Replace the disk of a member that is down, and write a first snapshot to it."""
+    def restore(self, records: Callable[[Modules], list[object]]) -> None:
+        """Replace the disk of a member that is down, and let its own code write a WAL to it."""
         self.disk = Disk(self.disk.home)
         self._context.run(current_machine.set, self)
         self._context.run(current_disk.set, self.disk)
         self._context.run(fsync_delay.set, _without_delay)
-        self._context.run(self.world.nursery.start_soon, self._write_backup, found)
+        self._context.run(self.world.nursery.start_soon, self._write_wal, records)
 
     def spawn(self, function: Callable[..., Awaitable[object]], *arguments: object) -> None:
         """Start a task in the member's process."""
@@ -244,12 +244,12 @@ class Machine:
         )
         return self.name if own.id == self.name else next(labels, self.name)
 
-    async def _write_backup(self, found: Callable[[Modules], tuple[int, object]]) -> None:
+    async def _write_wal(self, records: Callable[[Modules], list[object]]) -> None:
         modules = self.world.modules.fork()
         try:
             modules.load_process()
-            _, snapshot = found(modules)
-            await modules.new_wal().save([snapshot])
+            first_records = records(modules)
+            await modules.new_wal().save(first_records)
         except BaseException as error:  # a student's code may raise anything
             self._fail(error)
         finally:

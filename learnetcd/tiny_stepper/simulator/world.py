@@ -5,7 +5,7 @@ Nothing happens by itself. Each coroutine causes one thing, and returns once eve
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from functools import wraps
+from functools import partial, wraps
 from itertools import count
 from math import ceil
 from random import Random
@@ -217,6 +217,19 @@ class World:
                     self._fill_disk(name, snapshot)
         except BaseException as error:  # a student's code may raise anything
             raise LoadError(self.guard.describe(error)) from None
+        if self.sources.logs:
+            for row, machine in enumerate(self.machines.values()):
+                machine.restore(partial(self._given_records, row))
+            records_calls, self.records_calls = self.records_calls, False
+            await self._settle()
+            self.records_calls = records_calls
+
+    def _given_records(self, row: int, modules: Modules) -> list[object]:
+        assert self.sources.logs
+        if not self.sources.is_whole:
+            return self.sources.logs.records(row, modules.raft, first_index=1)
+        _, snapshot = self._found_first(modules)
+        return [snapshot, *self.sources.logs.records(row, modules.raft, first_index=2)]
 
     def _found_first(self, modules: Modules) -> tuple[int, object]:
         state = modules.new_state()
@@ -316,7 +329,7 @@ class World:
             self._lose(packet)
         for name in names:
             await self.fail_disk(name, "sound")
-            self.machines[name].restore(found)
+            self.machines[name].restore(lambda modules: [found(modules)[1]])
         await self._settle()
 
     def close(self) -> None:

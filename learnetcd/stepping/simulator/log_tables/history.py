@@ -16,13 +16,9 @@ from learnetcd.etcd.tracing import join_member_names
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.simulator.decisions import Crash, Decision, Note
 from learnetcd.stepping.simulator.log_tables.driver import Driver
-from learnetcd.stepping.simulator.log_tables.impossibility import (
-    find_broken_rule,
-    offending_entries,
-)
 from learnetcd.stepping.simulator.log_tables.model import Logs, TermPlan, format_entries
 from learnetcd.stepping.simulator.log_tables.outlook import current_logs
-from learnetcd.stepping.simulator.log_tables.search import find_plan
+from learnetcd.stepping.simulator.log_tables.search import plan_terms
 from learnetcd.stepping.simulator.log_tables.table import Table
 from learnetcd.stepping.simulator.world import World
 from learnetcd.util.text import count
@@ -39,11 +35,7 @@ def plan_history(world: World, table: Table) -> list[Decision]:
     Raises `ImpossibleLogsError`, `NoHistoryFoundError`, or `UserError` for an unsuitable cluster.
     """
     _check_cluster(world, table)
-    try:
-        plan = _plan_terms(table)
-    except UserError as error:
-        error.add_note(f"Read as: {' / '.join(table.describe(offending_entries(table)))}")
-        raise
+    plan = plan_terms(table)
     driver = Driver(world, CLIENT)
     driver.decide(Note(FIRST_NOTE + table.text(), is_quiet=True))
     logs: Logs = dict.fromkeys(table.logs, ())
@@ -65,12 +57,6 @@ def started_from_table(world: World) -> bool:
     """Whether the first write of a run was for the history of a table."""
     first = world.clients.get(1)
     return first is not None and first.client == CLIENT
-
-
-def _plan_terms(table: Table) -> list[TermPlan]:
-    if error := find_broken_rule(table):
-        raise error
-    return find_plan(table.logs)
 
 
 def _check_cluster(world: World, table: Table) -> None:

@@ -17,6 +17,10 @@ from typing import NamedTuple
 
 from learnetcd.errors import UserError
 from learnetcd.etcd.raft.quorum import majority
+from learnetcd.stepping.simulator.log_tables.impossibility import (
+    find_broken_rule,
+    offending_entries,
+)
 from learnetcd.stepping.simulator.log_tables.model import (
     Log,
     Logs,
@@ -29,6 +33,7 @@ from learnetcd.stepping.simulator.log_tables.model import (
     recency,
     starts_with,
 )
+from learnetcd.stepping.simulator.log_tables.table import Table
 
 MAX_HIDDEN_LEADERS = 3
 BUDGET = 150_000
@@ -72,6 +77,17 @@ class _Budget:
         self.left -= amount
         if self.left < 0:
             raise NoHistoryFoundError
+
+
+def plan_terms(table: Table) -> list[TermPlan]:
+    """Plan a table's history, or raise `ImpossibleLogsError` or `NoHistoryFoundError`."""
+    try:
+        if error := find_broken_rule(table):
+            raise error
+        return find_plan(table.logs)
+    except UserError as error:
+        error.add_note(f"Read as: {' / '.join(table.describe(offending_entries(table)))}")
+        raise
 
 
 def find_plan(logs: Logs) -> list[TermPlan]:

@@ -1,5 +1,5 @@
 """What a program uses: `learnetcd.TinyCluster`.
 
 Modules, in reading order: `cluster`, `handles`, `client`, `v2`, `v3`, `requests`, `hooks`, `run`,
-`programs`, `gateway`, `timing`, `history`, `explanations`, `alternatives`.
+`programs`, `gateway`, `settings`, `history`, `explanations`, `alternatives`.
 """

@@ -16,16 +16,15 @@ from learnetcd.util.signatures import signature
 from learnetcd.util.text import join_with_and
 
 FULL_EDITION = "learnetcd.Cluster, which runs the full edition"
-EDITED_COPY = "an edited copy of the folder, or a class of your own as raft="
+EDITED_COPY = "edit=, or a class of your own as raft="
 
 CLUSTER_ATTRIBUTES = {
     "act": "cluster.put, cluster.get and a member's methods",
     "configure RULES": EDITED_COPY,
-    "save load": "cluster.fork(), or the same seed and the same calls",
     "play": "cluster.run(seconds=1) or cluster.run_until(...)",
     "promote": FULL_EDITION,
     "from_scene description goals": FULL_EDITION,
-    "from_logs can_lose lose_entry possible_leaders": FULL_EDITION,
+    "can_lose lose_entry possible_leaders": FULL_EDITION,
 }
 MEMBER_ATTRIBUTES = {
     "configure": EDITED_COPY,
@@ -36,7 +35,7 @@ MESSAGE_ATTRIBUTES = {"sent_ms": FULL_EDITION}
 OPTIONS = {
     "TinyCluster": {
         "snapshot_entries": "snapshot_count=",
-        "rules_off": "an edited copy of the folder",
+        "rules_off": "edit=, which changes a line",
         "learners profile fsync_ms loss pre_vote check_quorum": FULL_EDITION,
     },
     "add_member": {"learner": FULL_EDITION},
@@ -51,19 +50,24 @@ def explains_options[**Arguments, Result](
     method: Callable[Arguments, Result],
 ) -> Callable[Arguments, Result]:
     """Make a method say what to use in place of a keyword that only `Cluster`'s takes."""
-    own = list(signature(method).parameters)[1:]
-    title = method.__name__.replace("__init__", "TinyCluster")
 
     @wraps(method)
     def call(*arguments: Arguments.args, **options: Arguments.kwargs) -> Result:
-        for name in options:
-            if name not in own:
-                alternative = look_up(OPTIONS[title], name)
-                advice = f"Use {alternative}" if alternative else f"It takes {join_with_and(own)}"
-                raise WrongArgumentsError(f"{title}() has no {name}=. {advice}.")
+        check_options(method, options)
         return method(*arguments, **options)
 
     return call
+
+
+def check_options(method: Callable[..., object], names: Iterable[str]) -> None:
+    """Raise an error for a keyword that a method lacks."""
+    own = list(signature(method).parameters)[1:]
+    title = method.__name__.replace("__init__", "TinyCluster")
+    for name in names:
+        if name not in own:
+            alternative = look_up(OPTIONS[title], name)
+            advice = f"Use {alternative}" if alternative else f"It takes {join_with_and(own)}"
+            raise WrongArgumentsError(f"{title}() has no {name}=. {advice}.")
 
 
 def missing_attribute_error(owner: object, name: str, table: Mapping[str, str]) -> AttributeError:

@@ -1,6 +1,7 @@
 """`TinyCluster`: the tiny edition as Python objects, with the names that `Cluster` has."""
 
 import sys
+import warnings
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from inspect import isfunction
@@ -19,6 +20,7 @@ from learnetcd.hooks.results import Output, WhyResult
 from learnetcd.tiny_stepper.drawing.frames.drawing import command_text
 from learnetcd.tiny_stepper.frontends.api.alternatives import (
     CLUSTER_ATTRIBUTES,
+    check_options,
     explains_options,
     missing_attribute_error,
     parse_types,
@@ -29,7 +31,12 @@ from learnetcd.tiny_stepper.frontends.api.handles import TinyMember, TinyMessage
 from learnetcd.tiny_stepper.frontends.api.hooks import TinyHooks
 from learnetcd.tiny_stepper.frontends.api.requests import REQUEST_LIMIT_MS, TinyRequest
 from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
-from learnetcd.tiny_stepper.frontends.api.timing import with_timing
+from learnetcd.tiny_stepper.frontends.api.settings import (
+    parse_logs,
+    read_saved,
+    saved_sources,
+    sources_for,
+)
 from learnetcd.tiny_stepper.frontends.api.v2 import V2Api
 from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, operate
 from learnetcd.tiny_stepper.narration.events.recorded import SentMessage
@@ -39,11 +46,12 @@ from learnetcd.tiny_stepper.simulator.client import Response
 from learnetcd.tiny_stepper.simulator.faults import both_ways
 from learnetcd.tiny_stepper.simulator.inbox import describe_stuck_loop
 from learnetcd.tiny_stepper.simulator.loading.modules import peer_url
-from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
+from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.operations import check_backup
 from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.util.signatures import signature
-from learnetcd.util.text import join_with_and
+from learnetcd.util.text import join_with_and, user_path
+from learnetcd.util.value_limits import MAX_CLOCK_MS
 from learnetcd.view_model.pictures import DATA, RAFT
 from learnetcd.views.figures.canvas.figure import Figure
 
@@ -85,6 +93,8 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         latency_ms: int | tuple[int, int] = 0,
         v3: bool = False,
         layers: bool = False,
+        edit: tuple[str, str] | None = None,
+        max_entries: int | None = None,
     ) -> None:
         """Start the tiny edition, or a copy of its folder. `TinyCluster(5)` means `size=5`.
 
@@ -92,27 +102,82 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         a member takes a snapshot after that many entries instead of 1000. An election timeout is
         from n to 2n heartbeat intervals. The same seed and the same calls give the same run.
 
+        `edit=("can_vote and ", "")` replaces some code, in this run only. With `max_entries`, a
+        message carries at most that many entries instead of 64.
+
         With `layers` or `v3`, the members are whole: they have both stores, changes of members, and
         backups. With `v3`, methods such as `put` use that API, and have all that `Cluster`'s have.
         """
         if isinstance(folder, int):  # as in `Cluster(5)`
             size = folder
             folder = None
-        if not isinstance(folder, str | Path | None):
-            raise UserError(
-                f"Expected a folder or a number of members, but got {folder!r}. "
-                "To try a class of your own, pass it as `raft=`."
-            )
-        if snapshot_count is not None:
-            snapshot_count = arguments.whole_number("snapshot_count", snapshot_count, low=1)
-        size = arguments.whole_number("size", size, low=1)
-        sources = read_sources(folder, raft, member, snapshot_count, size, v3=v3, layers=layers)
-        sources = with_timing(sources, election_timeout_ms, heartbeat_ms, latency_ms)
-        seed = arguments.whole_number("seed", seed)
-        self._attach(ProgramRun(sources, seed, title_of(folder, sources)))
-        if self._run.moment.note:
-            print(self._run.moment.note, file=sys.stderr)
-        self._report_failures()
+        sources = sources_for(
+            folder,
+            size=size,
+            raft=raft,
+            member=member,
+            snapshot_count=snapshot_count,
+            election_timeout_ms=election_timeout_ms,
+            heartbeat_ms=heartbeat_ms,
+            latency_ms=latency_ms,
+            v3=v3,
+            layers=layers,
+            edit=edit,
+            max_entries=max_entries,
+        )
+        self._start(folder, sources, seed)
+
+    @classmethod
+    def from_logs(
+        cls,
+        logs: str | Iterable[Iterable[int]],
+        folder: str | Path | None = None,
+        *,
+        seed: int = 1,
+        **settings: Any,  # noqa: ANN401 (as in `__init__`)
+    ) -> Self:
+        """Start followers whose disks have these logs: for each member, the terms of its entries.
+
+        Raises `ImpossibleLogsError` with the rule that they break, or `NoHistoryFoundError`.
+        """
+        check_options(cls.__init__, settings)
+        if "size" in settings:
+            raise UserError("Each row of the table is a member, so leave out size.")
+        given, down = parse_logs(logs)
+        sources = sources_for(folder, size=len(given.rows), **settings)
+        cluster = object.__new__(cls)
+        cluster._start(folder, replace(sources, logs=given if given.term else None), seed)
+        for name in down:
+            cluster[name].crash()
+        return cluster
+
+    @classmethod
+    def load(
+        cls,
+        path: str | Path,
+        folder: str | Path | None = None,
+        *,
+        raft: type | None = None,
+        member: type | None = None,
+        edit: tuple[str, str] | None = None,
+    ) -> Self:
+        """Open a saved run at its end. A file brings no code, so pass any of yours again."""
+        saved = read_saved(path, edit)
+        sources = saved_sources(saved, folder, raft=raft, member=member, edit=edit)
+        cluster = object.__new__(cls)
+        cluster._start(folder, sources, saved.settings.get("seed", 1))
+        if warning := saved.play(cluster._run):
+            warnings.warn(warning, stacklevel=2)
+        return cluster
+
+    def save(self, path: str | Path) -> None:
+        """Save the run so far, for `learnetcd tui --recording PATH` and `TinyCluster.load`."""
+        from learnetcd.tiny_stepper.runs.saved_run import write_run  # lazy: few runs are saved
+
+        try:
+            write_run(self._run.fork(), user_path(str(path)))
+        except OSError as error:
+            raise UserError(f"Cannot write {path}: {error.strerror}.") from None
 
     @property
     def members(self) -> list[TinyMember]:
@@ -353,7 +418,7 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         A timer counts heartbeat intervals, so a timeout is rounded up to a whole number of those.
         """
         timeouts = (
-            (self[name].name, arguments.whole_number(name, timeout_ms, low=1))
+            (self[name].name, arguments.whole_number(name, timeout_ms, low=1, high=MAX_CLOCK_MS))
             for name, timeout_ms in timeouts_ms.items()
         )
         self._perform(Command("timers", timeouts_ms=tuple(timeouts)))
@@ -434,6 +499,13 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
 
         first_step = self._step_of(since)
         return drawing.draw_beats(self._run, arguments.text("A picture", picture), first_step)
+
+    def _start(self, folder: str | Path | None, sources: Sources, seed: int) -> None:
+        seed = arguments.whole_number("seed", seed)
+        self._attach(ProgramRun(sources, seed, title_of(folder, sources)))
+        if self._run.moment.note:
+            print(self._run.moment.note, file=sys.stderr)
+        self._report_failures()
 
     def _attach(self, run: ProgramRun) -> None:
         self._run = run

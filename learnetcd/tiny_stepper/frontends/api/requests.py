@@ -85,7 +85,7 @@ class TinyRequest(CommonRequest[Any]):
     def cancel(self) -> None:
         """Disconnect the client, unless it is done. A write may still take effect."""
         if not self.done:
-            self._cluster._perform(Command("cancel", request=self._sent.id))
+            self._cluster._perform(Command("cancel", self._sent.name, request=self._sent.id))
 
     def _outcome(self, *, wait: bool) -> object:
         """What the method that has sent it returns."""

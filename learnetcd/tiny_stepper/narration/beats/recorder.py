@@ -232,11 +232,13 @@ class Recorder(Stepper):
                 return await self.take(Step("backup", names[0]), restore)
             case "partition" | "heal":
                 sides = {member: group for group in command.groups for member in group}
-                links = command.one_way_links | {
+                links = frozenset(
                     (a, b)
                     for a, b in permutations(world.machines, 2)
-                    if sides.get(a) != sides.get(b) or {a, b} in command.links
-                }
+                    if sides.get(a) != sides.get(b)
+                    or {a, b} in command.links
+                    or (a, b) in command.one_way_links
+                )
                 step = Step("partition" if links else "heal")
                 return await self.take(step, partial(world.cut, links))
 

@@ -172,7 +172,7 @@ class Stepper:
             if step.gate and step.packet and step.committed and step.new.role == "leader":
                 # Without a note, a leader that is now cut off would seem to commit by itself.
                 journal.note(name, "dequeued")
-        if step.cause == "start" and step.new.roster:  # its first snapshot is no news
+        if step.cause == "start" and step.new.log.last_index:  # what its disk had is no news
             journal.statuses[name] = _status(step.new)
         if name in step.failures or step.cause == "start":
             return

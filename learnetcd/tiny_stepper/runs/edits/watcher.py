@@ -4,12 +4,13 @@ Its caller polls it, and it does little work each time, so that a view stays res
 """
 
 import os
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from time import time
+from typing import Any
 
 from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, as_v3
@@ -60,13 +61,20 @@ class Watcher:
         v3: bool = False,
         recording: RecordedRequests | None = None,
         layers: bool = False,
+        presets: Mapping[str, Any] | None = None,
     ) -> None:
         """Without a folder, watch the tiny edition itself. Its original runs until it loads."""
         self.folder = folder
         self._folder = folder.resolve() if folder else FOLDER
         settings = seed, snapshot_count, size, max_entries, latency_ms
         self._open_run = partial(
-            open_run, folder or FOLDER, *settings, v3=v3, recording=recording, layers=layers
+            open_run,
+            folder or FOLDER,
+            *settings,
+            v3=v3,
+            recording=recording,
+            layers=layers,
+            presets=presets,
         )
         self._seen = self._tried = self._running = self._read()
         self._times: list[float] = []
@@ -90,7 +98,8 @@ class Watcher:
             if self._folder.resolve() != FOLDER.resolve() or not edited_files():
                 raise
             sources = released_sources(snapshot_count, size, v3=v3, layers=layers)
-            self.run = TinyRun(replace(sources, latency_ms=(latency_ms, latency_ms)), seed)
+            sources = replace(sources, latency_ms=(latency_ms, latency_ms))
+            self.run = TinyRun(replace(sources, **presets or {}), seed)
             self._running = self._seen | dict.fromkeys(edited_files(), b"")
             self.problem = f"{_first_line(error)}. Until you save a fix, the original code runs."
 

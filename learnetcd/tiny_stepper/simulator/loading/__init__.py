@@ -1,5 +1,5 @@
 """From a folder to running code. A student's mistake in it never stops the simulator.
 
 Modules, in reading order: `imports`, `changes`, `folds`, `recording` (real members' requests),
-`sources`, `modules`, `guard`.
+`given_logs`, `sources`, `edit`, `modules`, `guard`.
 """

@@ -44,8 +44,8 @@ def read_folds(folder: Path, texts: Mapping[str, str]) -> tuple[Fold, ...]:
 def folds_in(file_name: str, text: str, notes: Mapping[str, str]) -> Iterator[Fold]:
     """Yield a fold for each of these methods, unless the student has changed its code."""
     path = find_module_file(f"learnetcd.tiny.{module_name(file_name)}")
-    ours = _methods(read_original(path))
-    for name, method in _methods(text).items():
+    ours = methods_in(read_original(path))
+    for name, method in methods_in(text).items():
         if name in notes and _statements(method) == _statements(ours[name]):
             yield Fold(file_name, method.lineno, str(notes[name]))
 
@@ -58,7 +58,8 @@ def apply_folds(view: CodeView, folds: Sequence[Fold]) -> CodeView:
     return view
 
 
-def _methods(text: str) -> dict[str, Function]:
+def methods_in(text: str) -> dict[str, Function]:
+    """A module's methods, by names such as `Raft.step`."""
     classes = [node for node in ast.parse(text).body if isinstance(node, ast.ClassDef)]
     return {
         f"{class_.name}.{member.name}": member

@@ -19,6 +19,7 @@ from learnetcd import tiny
 from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.simulator.loading.changes import Change, find_changes
 from learnetcd.tiny_stepper.simulator.loading.folds import FOLDS_FILE, Fold, read_folds
+from learnetcd.tiny_stepper.simulator.loading.given_logs import GivenLogs
 from learnetcd.tiny_stepper.simulator.loading.imports import (
     V3_FILES,
     file_name,
@@ -55,7 +56,9 @@ class Sources:
     folds: tuple[Fold, ...] = ()
     size: int = 3
     edited: tuple[str, ...] = ()
-    """The names of the files that the user has edited in the tiny edition's own folder."""
+    """The names of the files that the user has edited in our own folder, or with `edit`."""
+    edit: tuple[str, str] | None = None
+    """The code that a program has replaced, and its replacement."""
     changes: tuple[Change, ...] = ()
     """How it differs from the release, unless that could give away an exercise's answer."""
     max_entries: int | None = None
@@ -69,6 +72,7 @@ class Sources:
     """What the code has recovered from each disk so far, which a replay meets again."""
     is_control: bool = False
     """Whether its run is compared with an edit's run, and so needs the same words."""
+    logs: GivenLogs | None = None
     recording: RecordedRequests | None = None
     """The store with which the members start, and the requests that Next sends."""
     is_whole: bool = False
@@ -80,7 +84,7 @@ class Sources:
         """The same cluster, with the released text of each file."""
         files = simulated_files(whole=self.is_whole)
         texts = {self.paths[module_name(name)]: released_texts()[name] for name in files}
-        return replace(self, texts={**self.texts, **texts}, edited=(), changes=())
+        return replace(self, texts={**self.texts, **texts}, edited=(), edit=None, changes=())
 
     def without(self, change: Change) -> Sources:
         """The same code, with one of its changes undone."""
@@ -153,7 +157,7 @@ def read_sources(
             f"{folder} is a copy of an earlier release, so only its core can be stepped. Run "
             f"`learnetcd lesson start .` in its lesson folder, or copy {FOLDER} again."
         )
-    _check_syntax(texts)
+    check_syntax(texts)
     for keyword, given in ("raft", raft), ("member", member):
         if given is not None and not isclass(given):
             raise UserError(f"Expected a class for `{keyword}`, but got {given!r}.")
@@ -196,7 +200,7 @@ def with_unsimulated(sources: Sources, folder: Path, names: set[str]) -> Sources
     for name in sorted(names):
         path = str(folder.resolve() / name)
         texts = {path: _read_module(Path(path))}
-        _check_syntax(texts)
+        check_syntax(texts)
         changes = find_changes({path: released_texts()[name]}, texts)
         if sum(len(change.deleted) for change in changes) <= MAX_CHANGED_LINES:
             changes = (*sources.changes, *changes)
@@ -242,7 +246,8 @@ def methods_of(given: type | None) -> list[FunctionType]:
     return [value for base in bases for value in vars(base).values() if isfunction(value)]
 
 
-def _check_syntax(texts: Mapping[str, str]) -> None:
+def check_syntax(texts: Mapping[str, str]) -> None:
+    """Raise `UserError` unless each of these files compiles."""
     for path, text in texts.items():
         try:
             compile_text(text, path)
