@@ -139,7 +139,7 @@ def test_a_run_opens_up_to_an_impossible_step(command, tmp_path):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("learnetcd tiny run 5\n", "Upgrade"),
+        ("learnetcd tiny run 6\n", "Upgrade"),
         ("learnetcd tiny run 1\n", "damaged"),
         (START + '\n{"verb": "nex', "Line 4 of .* is damaged"),
         (START.replace('"seed": 9', '"size": -1'), "Line 2 of .* is damaged"),

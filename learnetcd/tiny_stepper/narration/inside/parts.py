@@ -78,7 +78,7 @@ def _part_rows(now: Moment, route: Route, request: Request | None, *, v3: bool) 
         holdings |= dict.fromkeys((HTTP, STORE, RAFT), Holding((), ERASED))
         vote = now.id_of(state.voted_for) if state.voted_for in now.states else 0
         holdings[WAL] = replace(holdings[WAL], states=describe_state(state.term, vote))
-    role = _role(state)
+    role = "paused" if state.name in now.faults.paused else _role(state)
     row = BoardRow("", "", group=f"inside {state.name} ({role})", member=now.id_of(state.name))
     notes = {RAFT: _fate(now, route)}
     return [
