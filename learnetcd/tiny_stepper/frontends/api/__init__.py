@@ -1,5 +1,5 @@
 """What a program uses: `learnetcd.TinyCluster`.
 
-Modules, in reading order: `cluster`, `handles`, `client`, `v2`, `v3`, `requests`, `hooks`, `run`,
-`programs`, `gateway`, `settings`, `history`, `explanations`, `alternatives`.
+Modules, in reading order: `cluster`, `settings`, `base`, `network`, `handles`, `client`, `v2`,
+`v3`, `requests`, `hooks`, `run`, `programs`, `gateway`, `history`, `explanations`, `alternatives`.
 """

@@ -5,17 +5,15 @@ import warnings
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import replace
 from inspect import isfunction
-from itertools import permutations
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
-from learnetcd.errors import RequestRejectedError, TimeLimitError, UserError, unknown_name_error
+from learnetcd.errors import RequestRejectedError, UserError, unknown_name_error
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.hooks import arguments, notebook
-from learnetcd.hooks.common.cluster import CommonCluster, Filter
-from learnetcd.hooks.common.request import LIMIT_MS, CommonRequest
+from learnetcd.hooks.common.cluster import Filter
+from learnetcd.hooks.common.request import LIMIT_MS
 from learnetcd.hooks.guesses.errors import corrects_guesses
-from learnetcd.hooks.hooks import EventTypes, Hook
 from learnetcd.hooks.results import Output, WhyResult
 from learnetcd.tiny_stepper.drawing.frames.drawing import command_text
 from learnetcd.tiny_stepper.frontends.api.alternatives import (
@@ -23,13 +21,11 @@ from learnetcd.tiny_stepper.frontends.api.alternatives import (
     check_options,
     explains_options,
     missing_attribute_error,
-    parse_types,
 )
-from learnetcd.tiny_stepper.frontends.api.client import TinyClientMethods
 from learnetcd.tiny_stepper.frontends.api.explanations import explain_request, explain_role
-from learnetcd.tiny_stepper.frontends.api.handles import TinyMember, TinyMessage, bind
-from learnetcd.tiny_stepper.frontends.api.hooks import TinyHooks
-from learnetcd.tiny_stepper.frontends.api.requests import REQUEST_LIMIT_MS, TinyRequest
+from learnetcd.tiny_stepper.frontends.api.handles import TinyMember
+from learnetcd.tiny_stepper.frontends.api.network import TinyNetwork
+from learnetcd.tiny_stepper.frontends.api.requests import TinyRequest
 from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
 from learnetcd.tiny_stepper.frontends.api.settings import (
     parse_logs,
@@ -37,37 +33,26 @@ from learnetcd.tiny_stepper.frontends.api.settings import (
     saved_sources,
     sources_for,
 )
-from learnetcd.tiny_stepper.frontends.api.v2 import V2Api
-from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, operate
-from learnetcd.tiny_stepper.narration.events.recorded import SentMessage
-from learnetcd.tiny_stepper.runs.obstacles import check_possible
+from learnetcd.tiny_stepper.narration.beats.moment import Command, operate
 from learnetcd.tiny_stepper.runs.run import title_of
 from learnetcd.tiny_stepper.simulator.client import Response
-from learnetcd.tiny_stepper.simulator.faults import both_ways
-from learnetcd.tiny_stepper.simulator.inbox import describe_stuck_loop
 from learnetcd.tiny_stepper.simulator.loading.modules import peer_url
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.operations import check_backup
 from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.util.signatures import signature
-from learnetcd.util.text import join_with_and, user_path
+from learnetcd.util.text import user_path
 from learnetcd.util.value_limits import MAX_CLOCK_MS
 from learnetcd.view_model.pictures import DATA, RAFT
 from learnetcd.views.figures.canvas.figure import Figure
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_stepper.frontends.api.programs import TinyClient, TinyProgram
+    from learnetcd.tiny_stepper.frontends.api.programs import TinyClient
 
-MAX_STEPS = 1000
-"""How many steps it takes while the clock stands still."""
-POLL_MS = 2000
 MAX_PRINTED_ENTRIES = 6
 
-type LinkEnd = Any
-"""A member or a client, or the name of either."""
 
-
-class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
+class TinyCluster(TinyNetwork):
     """Members of the tiny edition, three by default, which run one step at a time.
 
         cluster = TinyCluster(seed=1)
@@ -178,34 +163,6 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
             write_run(self._run.fork(), user_path(str(path)))
         except OSError as error:
             raise UserError(f"Cannot write {path}: {error.strerror}.") from None
-
-    @property
-    def members(self) -> list[TinyMember]:
-        """S1, S2 and so on."""
-        return [TinyMember(self, name) for name in self._run.names]
-
-    @property
-    def leader(self) -> TinyMember | None:
-        """The running leader with the highest term, or None. A paused member is not running."""
-        name = self._run.moment.leader
-        return self[name] if name else None
-
-    @property
-    def requests(self) -> list[TinyRequest]:
-        """All requests so far, in the order in which they were sent."""
-        return [TinyRequest(self, request.id) for request in self._run.moment.requests]
-
-    @property
-    def messages(self) -> list[TinyMessage]:
-        """The messages in flight, in order of arrival, except for idle heartbeats."""
-        moment = self._run.moment
-        ids = (message.id for message in moment.beat.after.messages)
-        return [TinyMessage(self, SentMessage(id_, moment.wire[id_][0])) for id_ in ids]
-
-    @property
-    def now_ms(self) -> int:
-        """The time on the cluster's clock, which starts at 0. An fsync takes none."""
-        return self._run.moment.beat.after.now_ms
 
     @property
     def violations(self) -> list[InvariantViolated]:
@@ -327,91 +284,6 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
         fork._attach(self._run.fork())
         return fork
 
-    @corrects_guesses
-    def partition(self, *groups: Iterable[TinyMember | str] | TinyMember | str) -> None:
-        """Split the network into groups. Omitted members form another group."""
-        sides = []
-        for group in groups:
-            members = (
-                [group] if isinstance(group, str) or not isinstance(group, Iterable) else group
-            )
-            sides.append(tuple(self[member].name for member in members))
-        names = [name for side in sides for name in side]
-        if not names or len(names) != len(set(names)):
-            raise UserError(
-                'Expected groups without a common member, such as ["S1"], ["S2", "S3"].'
-            )
-        self._perform(Command("partition", groups=tuple(sides)))
-
-    @corrects_guesses
-    def isolate(self, member: LinkEnd) -> None:
-        """Cut a member or a client off from the members, in addition to an earlier partition."""
-        if client := self._client_of(member):
-            client.cuts.update(*(both_ways(client.name, name) for name in self._run.names))
-            return
-        self._perform(cutting(self._run.moment.isolating(self[member].name)))
-
-    @corrects_guesses
-    def cut(self, sender: LinkEnd, receiver: LinkEnd, *, one_way: bool = False) -> None:
-        """Cut a member's link to another member or a client, in addition to earlier cuts."""
-        if client := self._client_of(sender):
-            link = client.name, self[receiver].name
-        elif client := self._client_of(receiver):
-            link = self[sender].name, client.name
-        else:
-            link = self[sender].name, self[receiver].name
-        if len(set(link)) == 1:
-            raise UserError(f"A link needs two members, but both are {sender}.")
-        cuts = {link} if one_way else both_ways(*link)
-        if client:
-            client.cuts.update(cuts)
-        else:
-            self._perform(cutting(self._run.moment.faults.cuts | cuts))
-
-    @corrects_guesses
-    def heal(self, *members: LinkEnd) -> None:
-        """Restore all links, those of one member or client, or those among several."""
-        clients = [client for end in members if (client := self._client_of(end))]
-        names = {self[end].name for end in members if not self._client_of(end)}
-        if clients or len(names) < 2:
-            for client in clients or self._clients.values():
-                for name in names or self._run.names:
-                    client.cuts -= both_ways(client.name, name)
-        if clients and len(names) < 2:
-            return
-        names = names or set(self._run.names)
-        heals = names.intersection if len(names) == 1 else names.issuperset
-        cuts = self._run.moment.faults.cuts
-        self._perform(cutting(frozenset(link for link in cuts if not heals(link))))
-
-    def hold(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
-        """Hold every message from one member to another, also those that it has yet to send."""
-        self._perform(Command("hold", self[sender].name, subject=self[receiver].name))
-
-    def release(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
-        """Undo `hold`."""
-        self._perform(Command("release", self[sender].name, subject=self[receiver].name))
-
-    def deliver(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
-        """Deliver the oldest message on a link, even a held one, with a `sync` before and after."""
-        link = self[sender], self[receiver]
-        self.sync()
-        for message in self.messages:
-            if (message.sender, message.receiver) == link:
-                message.deliver()
-                self.sync()
-                return
-        raise UserError(f"No message from {sender} to {receiver} is in flight.")
-
-    def sync(self) -> None:
-        """Let the members finish their inputs and fsyncs. No message moves, and no time passes."""
-        links = frozenset(permutations(self._run.names, 2))
-        for _ in range(MAX_STEPS):
-            if not self._run.moment.busy - self._run.moment.blocked:
-                return
-            self._perform(Command("next", until_ms=self.now_ms, delayed_links=links))
-        raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
-
     def set_timers(self, **timeouts_ms: int) -> None:
         """Restart election timers, as if their members had drawn these: `S1=1200, S2=1800`.
 
@@ -507,38 +379,6 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
             print(self._run.moment.note, file=sys.stderr)
         self._report_failures()
 
-    def _attach(self, run: ProgramRun) -> None:
-        self._run = run
-        self._hooks = TinyHooks(run)
-        self._program: TinyProgram | None = None
-        self._clients: dict[str, TinyClient] = {}
-        if run.sources.prefers_v3:
-            from learnetcd.tiny_stepper.frontends.api.v3 import V3Api  # lazy: etcd's messages
-
-            self._api = V3Api()
-        else:
-            self._api = V2Api()
-        run.after_step = lambda: self._hooks.announce(self._events(self._hooks.wanted, run.number))
-        notebook.shorten_errors()
-
-    # -- requests ---------------------------------------------------------------------------------
-
-    def _send(self, command: Command, *, wait: bool) -> TinyRequest:
-        if wait:
-            self._forbid_hook()
-        member = self[command.name] if command.name else self._choose_member()
-        if member.crashed:
-            raise RequestRejectedError(f"The request was not sent, because {member} is down.")
-        request_id = len(self._run.moment.requests) + 1
-        self._perform(replace(command, name=member.name))
-        request = TinyRequest(self, request_id)
-        if self._run.moment.next_gate == "proposal" and not (wait or self._hooks.is_calling):
-            self._perform(Command("next"))  # as in `Cluster`, the member takes it at once
-        return request
-
-    def _client_of(self, end: LinkEnd) -> TinyClient | None:
-        return self._clients.get(str(end))
-
     def _operate(self, operation: str, key: str = "", value: str | None = None) -> Response:
         self._require_layers()
         request = self._send(operate(operation, "", key, value), wait=True)
@@ -548,146 +388,6 @@ class TinyCluster(TinyClientMethods, CommonCluster[TinyMember]):
     def _require_layers(self) -> None:
         if not self._run.sources.is_whole:
             raise UserError("Changes of members and backups need TinyCluster(layers=True).")
-
-    def _choose_member(self) -> TinyMember:
-        """The leader. Without one, wait for the election or, in a hook, pick any member."""
-        if self.leader is None and not self._hooks.is_calling:
-            self._settle(self._is_settled, "No leader was elected")
-        running = (member for member in self if member.running)
-        return self.leader or next(running, self.members[0])
-
-    def _counterpart(self, request: CommonRequest[Any]) -> TinyRequest:
-        if not isinstance(request, TinyRequest):
-            raise UserError(f"The request `{request.command}` was sent to another cluster.")
-        counterpart = TinyRequest(self, request._position_in(self) + 1)
-        counterpart._result_of = request._result_of
-        return counterpart
-
-    def _notify_watchers(self) -> None:
-        """In `Cluster`, a store's change and what is sent to its clients are a single step."""
-        if self._run.moment.uses_v3 and not self._hooks.is_calling:
-            failure = "The watchers were not notified"
-            self._settle(lambda: self._run.moment.next_gate != "response", failure)
-
-    def _is_settled(self) -> bool:
-        return self.leader is not None and self._run.moment.is_quiet
-
-    # -- time -------------------------------------------------------------------------------------
-
-    def _run_for(self, ms: int) -> None:
-        self._run_to(self.now_ms + ms, lambda: None)
-
-    def _settle(self, predicate: Callable[[], bool], failure: str) -> None:
-        """Take the steps that must precede an action."""
-        self._run_until(predicate, REQUEST_LIMIT_MS, failure)
-
-    def _run_until_event(
-        self, types: EventTypes, where: Filter | None, limit_ms: int, failure: str
-    ) -> Event:
-        events: list[Event] = []
-        collector = Hook(events.append, types, where, once=True, is_internal=True)
-        self._hooks.add(collector)
-        try:
-            event = self._run_until(lambda: next(iter(events), None), limit_ms, failure)
-        finally:
-            self._hooks.remove(collector)
-        if event.component == "store":
-            self._notify_watchers()
-        return event
-
-    def _run_until[Value](
-        self, predicate: Callable[[], Value | None], limit_ms: int, failure: str
-    ) -> Value:
-        limit_ms = arguments.whole_number("limit_ms", limit_ms)
-
-        def check() -> Value | None:
-            value = predicate()
-            if not value and all(member.crashed for member in self):
-                note = self._failure_note()
-                raise TimeLimitError(f"{failure}, because no member is running.{note}")
-            return value
-
-        if value := self._run_to(self.now_ms + limit_ms, check):
-            return value
-        raise TimeLimitError(f"{failure} within {limit_ms / 1000:g} s.{self._failure_note()}")
-
-    def _run_to[Value](
-        self, deadline_ms: int, condition: Callable[[], Value | None]
-    ) -> Value | None:
-        steps = 0
-        while not (value := condition()):
-            started_ms = self.now_ms
-            if started_ms >= deadline_ms and self._run.moment.is_quiet:
-                break
-            # Return now and then, because the condition may be about the time.
-            until_ms = min(deadline_ms, started_ms + POLL_MS)
-            self._perform(Command("next", until_ms=until_ms))
-            steps = steps + 1 if self.now_ms == started_ms else 0
-            if steps == MAX_STEPS:
-                raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
-        return value
-
-    def _perform(self, command: Command) -> None:
-        if command.verb == "next":
-            self._forbid_hook()
-        check_possible(command, self._run.moment)
-        self._run.perform(command)
-        self._report_failures()
-
-    # -- events -----------------------------------------------------------------------------------
-
-    def _parse_event_types(self, given: Iterable[object]) -> EventTypes:
-        return parse_types(given, is_whole=self._run.sources.is_whole)
-
-    def _add_hook(self, hook: Hook) -> None:
-        self._hooks.add(hook)
-
-    def _remove_hooks(self, function: Callable[..., object] | None) -> None:
-        self._hooks.remove_function(function)
-
-    def _forbid_hook(self) -> None:
-        if self._hooks.is_calling:
-            raise UserError(
-                "A hook cannot run or rewind the cluster. Send a request with wait=False."
-            )
-
-    def _past_events(self, types: EventTypes, since: Event | None) -> list[Event]:
-        return self._events(types, self._step_of(since))
-
-    def _step_of(self, event: Event | None) -> int:
-        """The step of an event in the past. None stands for the start."""
-        if event is None:
-            return 0
-        if event not in self._events(frozenset([type(event)]), 0):
-            raise UserError(f"Expected an event from this cluster's trace(), found {event!r}.")
-        return event.step
-
-    def _events(self, types: EventTypes, first: int) -> list[Event]:
-        """The events from a step up to the current one."""
-        moments = self._run.moments[first : self._run.number + 1]
-        return [
-            bind(event, self, moment.beat.after.now_ms, number)
-            for number, moment in enumerate(moments, start=first)
-            for event in moment.events
-            if type(event) in types
-        ]
-
-    # -- showing ----------------------------------------------------------------------------------
-
-    def _failure_note(self) -> str:
-        for name, failure in self._run.moment.failures.items():
-            return f" {name} has stopped: {failure}"
-        if paused := sorted(self._run.moment.faults.paused):
-            return f" {join_with_and(paused)} {'is' if len(paused) == 1 else 'are'} paused."
-        stuck = describe_stuck_loop(self._run.moment.states.values(), self.now_ms)
-        return f" {stuck}".rstrip()
-
-    def _report_failures(self) -> None:
-        """A member's error is not raised, because the others keep running."""
-        moment = self._run.moment
-        if moment.failures and moment.beat.kind == "stop":
-            beat = self._run.view().beat
-            print(beat.caption, beat.why, sep="\n", file=sys.stderr)
 
     def __repr__(self) -> str:
         moment = self._run.moment

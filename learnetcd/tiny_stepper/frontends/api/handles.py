@@ -30,13 +30,13 @@ from learnetcd.tiny_stepper.simulator.rosters import REMOVED
 from learnetcd.tiny_stepper.simulator.state import State, StoreKeys
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
+    from learnetcd.tiny_stepper.frontends.api.base import TinyBase
 
 
 class TinyMember(TinyClientMethods, CommonMember):
     """One member of a `TinyCluster`, as it is at the cluster's current step."""
 
-    def __init__(self, cluster: TinyCluster, name: str) -> None:
+    def __init__(self, cluster: TinyBase, name: str) -> None:
         self._cluster = cluster
         self._name = name
         self._api = cluster._api
@@ -188,7 +188,7 @@ def _known_gate(gate: str) -> str:
 class TinyMessage:
     """A message between two members of a `TinyCluster`."""
 
-    def __init__(self, cluster: TinyCluster, sent: SentMessage) -> None:
+    def __init__(self, cluster: TinyBase, sent: SentMessage) -> None:
         self._cluster = cluster
         self._sent = sent
 
@@ -291,7 +291,7 @@ class TinyMessage:
             raise missing_attribute_error(self, name, MESSAGE_ATTRIBUTES)
 
 
-def bind(event: Event, cluster: TinyCluster, time_ms: int, step: int) -> Event:
+def bind(event: Event, cluster: TinyBase, time_ms: int, step: int) -> Event:
     """Copy a recorded event, with a cluster's objects in place of its stand-ins."""
 
     def handle(value: object) -> Any:  # noqa: ANN401 (the value of any field)

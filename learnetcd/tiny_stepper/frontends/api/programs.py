@@ -19,7 +19,7 @@ from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.simulator.faults import Link
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
+    from learnetcd.tiny_stepper.frontends.api.base import TinyBase
 
 type ClientStatus = Literal["running", "paused", "crashed"]
 
@@ -27,7 +27,7 @@ type ClientStatus = Literal["running", "paused", "crashed"]
 class TinyProgram(CommonProgram):
     """One call of `TinyCluster.run_program`."""
 
-    def __init__(self, cluster: TinyCluster, limit_ms: int) -> None:
+    def __init__(self, cluster: TinyBase, limit_ms: int) -> None:
         self._cluster = cluster
         super().__init__(limit_ms)
 
@@ -70,7 +70,7 @@ class TinyClient(v3.Client):
 
     def __init__(
         self,
-        cluster: TinyCluster,
+        cluster: TinyBase,
         name: str,
         members: Sequence[TinyMember],
         latency_ms: arguments.Duration,
@@ -113,9 +113,7 @@ class TinyClient(v3.Client):
 class TinyTransport(CommonTransport):
     """The network between one client and the members."""
 
-    def __init__(
-        self, cluster: TinyCluster, client: TinyClient, latency_ms: tuple[int, int]
-    ) -> None:
+    def __init__(self, cluster: TinyBase, client: TinyClient, latency_ms: tuple[int, int]) -> None:
         super().__init__(client.name, latency_ms)
         self.cluster = cluster
         self._client = client

@@ -15,7 +15,7 @@ from learnetcd.tiny_stepper.simulator.client import is_swap, status_of
 from learnetcd.util.text import strictly_printable
 
 if TYPE_CHECKING:
-    from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
+    from learnetcd.tiny_stepper.frontends.api.base import TinyBase
     from learnetcd.tiny_stepper.frontends.api.handles import TinyMember
 
 REQUEST_LIMIT_MS = 20_000
@@ -25,7 +25,7 @@ REQUEST_LIMIT_MS = 20_000
 class TinyRequest(CommonRequest[Any]):
     """A request to a member of a `TinyCluster`."""
 
-    def __init__(self, cluster: TinyCluster, id_: int) -> None:
+    def __init__(self, cluster: TinyBase, id_: int) -> None:
         self._cluster = cluster
         self._position = id_ - 1
         self._result_of: Callable[[client.Request], object] = cluster._api.result_of
@@ -111,7 +111,7 @@ class TinyRequest(CommonRequest[Any]):
             return repr(self._cluster._api.result_of(self._latest))
         return ""
 
-    def _position_in(self, cluster: TinyCluster) -> int:
+    def _position_in(self, cluster: TinyBase) -> int:
         """Its place among the current requests of its cluster, or of a fork."""
         run = cluster._run
         if run.number >= self._step and run.moments[self._step].command is self._cause:
