@@ -78,7 +78,6 @@ def test_a_paused_leader_is_replaced_and_resumes_as_it_was(cluster):
         with pytest.raises(UserError, match=r"paused\. (Resume|Pause) it first"):
             call()
     request = old.put("x", "lost", wait=False)
-    assert f"{old} is paused" in str(cluster.why(request))
     assert (request.wait().status, request.latency_ms) == ("unknown", 5000)
     cluster.put("x", "2")
     old.resume()
@@ -87,6 +86,11 @@ def test_a_paused_leader_is_replaced_and_resumes_as_it_was(cluster):
     assert (old.is_leader, old.store, request.status) == (False, {"x": "2"}, "unknown")
     seen = cluster.trace(events.MemberPaused, events.MemberResumed)
     assert list(map(str, seen)) == [f"{old} is paused.", f"{old} resumes."]
+
+
+def test_a_request_waits_for_a_paused_member(cluster):
+    cluster["S1"].pause()
+    assert "S1 is paused" in str(cluster.why(cluster["S1"].put("x", "1", wait=False)))
 
 
 def test_a_follower_that_cannot_reply_still_follows(cluster):

@@ -38,11 +38,7 @@ def describe_action(step: Step, frame: Frame) -> Words:
             caption = compose(wording.PAUSED, who=who)
             return Words(caption, common_reasons.PAUSE.rule, f"{step.name} pauses", "pause")
         case "resume":
-            caption = compose(wording.RESUMES, who=who)
-            if changes := other_changes(step, told=()):
-                brief = compose("{who} resumes.", who=who)
-                caption = first_that_fits(Sentence(brief, f" It {joined(changes)}."), brief)
-            return Words(caption, common_reasons.PAUSE.rule, f"{step.name} resumes", "pause")
+            return Words(_resumes(step), common_reasons.PAUSE.rule, f"{step.name} resumes", "pause")
         case "fail_disk":
             template, why = DISKS[step.faults.disk_of(step.name)]
             return Words(compose(template, who=who), why, topic="disk-fault")
@@ -55,6 +51,15 @@ def describe_action(step: Step, frame: Frame) -> Words:
             return Words(caption, why, topic="unknown").given(f"{step.name} is paused.")
         case _:
             return _of_message(step) if step.packet else _of_hold(step)
+
+
+def _resumes(step: Step) -> str:
+    """An overdue tick is handled in the same step, and may start an election."""
+    who = members(step.name)
+    if changes := other_changes(step, told=()):
+        brief = compose("{who} resumes.", who=who)
+        return first_that_fits(Sentence(brief, f" It {joined(changes)}."), brief)
+    return compose(wording.RESUMES, who=who)
 
 
 def _of_message(step: Step) -> Words:
