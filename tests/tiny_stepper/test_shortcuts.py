@@ -128,6 +128,37 @@ def test_an_edit_that_interrupts_the_heartbeats_is_shown_with_its_code(tmp_path,
     assert_same(run, without_shortcuts(run, 1, monkeypatch), facts, views)
 
 
+def test_a_step_that_is_recorded_afterward_prints_only_once(tmp_path, capsys):
+    edits = {old: f'{new}            print("restless")\n' for old, new in RESTLESS.items()}
+    run = open_run(copy_with(tmp_path, "raft.py", edits))
+    while run.moment.states["S1"].log.last_index < 2:
+        run.next()
+    assert run.moment.beat.why.endswith("The code printed:\nrestless")
+    assert capsys.readouterr().out == "restless\n"
+
+
+def test_a_copy_that_cannot_be_replayed_goes_on_after_interrupting_the_heartbeats(
+    tmp_path, monkeypatch
+):
+    monkeypatch.setattr("builtins.first_term", 0, raising=False)
+    edits = {**RESTLESS, "HardState(self.term + 1,": "HardState(self.term + 1 + first_term,"}
+    run = open_run(copy_with(tmp_path, "raft.py", edits))
+    while not run.moment.has_caught_up:
+        run.next()
+    monkeypatch.setattr("builtins.first_term", 5)  # only a new world sees it
+    while run.moment.states["S1"].log.last_index < 2:
+        run.next()
+    assert not run._expects_routine
+    assert run.next().beat.code.lines
+
+
+@pytest.mark.parametrize("file", ["wal.py", "member.py"])
+def test_each_start_executes_an_edited_module_again(file, tmp_path):
+    folder = copy_with(tmp_path, file, {"import trio\n": "import trio\n\nprint('executed')\n"})
+    run = open_run(folder)
+    assert run.moment.beat.why.count("executed") == 3
+
+
 def test_an_election_after_a_crash_needs_no_replay():
     run = open_run()
     while not run.moment.has_caught_up:

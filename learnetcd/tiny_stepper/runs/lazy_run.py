@@ -5,17 +5,13 @@ Until then, its moments have the members' states, the requests and the events, b
 released code, which is deterministic and has no effect outside the simulation.
 """
 
-from functools import partial
-
 from learnetcd.tiny_stepper.narration.beats.bare import BareRecorder
-from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
+from learnetcd.tiny_stepper.narration.beats.moment import Moment
 from learnetcd.tiny_stepper.narration.beats.recorder import Recorder
-from learnetcd.tiny_stepper.runs.rewind import rebuild
+from learnetcd.tiny_stepper.runs.rewind import execute_again, rebuild
 from learnetcd.tiny_stepper.runs.run import TITLE, TinyRun, in_context
 from learnetcd.tiny_stepper.simulator.host import Host
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
-from learnetcd.tiny_stepper.simulator.system.hiding import hidden
-from learnetcd.tiny_stepper.simulator.world import World
 from learnetcd.util.progress import checkpoint
 from learnetcd.view_model.model import Beat, StageView
 
@@ -35,12 +31,16 @@ class LazyRun(TinyRun):
             return
         host = Host(self.sources, self.seed)
         recorder = rebuild(host, [], Recorder)
-        recorder.expects_routine = True
+        recorder.expects_routine = self._expects_routine
         drawn: list[Moment] = []
         for moment in self.moments:
             checkpoint("Drawing", len(drawn), len(self.moments))
-            again = host.call(partial(_execute_again, recorder, moment.command))
+            again = execute_again(host, recorder, moment.command)
             drawn.append(in_context(again, drawn))
+        if recorder.has_missed_lines:
+            self._expects_routine = False
+            self.draw()
+            return
         self.moments[:] = drawn
         self._recorder_class = Recorder
         self._engine = host, recorder
@@ -54,8 +54,3 @@ class LazyRun(TinyRun):
         """The known beats with the numbers `first` to `last`."""
         self.draw()
         return super().beats(first, last)
-
-
-async def _execute_again(recorder: Recorder, command: Command, _world: World) -> Moment:
-    with hidden():  # from a debugger, which has already been through this step
-        return await recorder.execute(command)

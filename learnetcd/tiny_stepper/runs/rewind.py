@@ -3,9 +3,10 @@
 from collections.abc import Sequence
 from functools import partial
 
-from learnetcd.tiny_stepper.narration.beats.moment import Moment
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.narration.beats.recorder import Recorder
 from learnetcd.tiny_stepper.simulator.host import Host
+from learnetcd.tiny_stepper.simulator.system.hiding import hidden
 from learnetcd.tiny_stepper.simulator.world import World
 from learnetcd.util.progress import checkpoint
 
@@ -26,6 +27,16 @@ def rebuild(host: Host, moments: Sequence[Moment], kind: type[Recorder]) -> Reco
         checkpoint("Replaying", first, len(moments))
         host.call(partial(repeat, first))
     return recorder
+
+
+def execute_again(host: Host, recorder: Recorder, command: Command) -> Moment:
+    """Record a command whose effects, and whose stops in a debugger, an earlier world has had."""
+
+    async def execute(_world: World) -> Moment:
+        with hidden():
+            return await recorder.execute(command)
+
+    return host.call(execute)
 
 
 async def _new_recorder(kind: type[Recorder], world: World) -> Recorder:

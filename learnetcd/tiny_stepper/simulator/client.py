@@ -2,7 +2,6 @@
 
 import json
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
 from http import HTTPStatus
@@ -216,11 +215,8 @@ async def serve_message(machine: Machine, packet: Packet) -> None:
     data = packet.data
     world = machine.world
     is_unseen = not (world.records_calls or world.guard.debugging.is_attached)
-    if is_unseen and world.sources.is_ours:
-        # HTTP is a third of a message's cost, and our own server would only pass it on.
-        with suppress(trio.WouldBlock):
-            machine.member.inbox.send_nowait(machine.modules.codec.decode(data))
-            return
+    if is_unseen and _pass_on(machine, data):
+        return
     handler = machine.modules.peer_handler(machine.member)
     http, sent = _encode(machine.name, "POST", "/raft", data)
     await _exchange(machine, handler, http, sent)
@@ -232,6 +228,23 @@ async def serve_message(machine: Machine, packet: Packet) -> None:
             "its server rejects the simulator's `POST /raft`.\nThe simulator delivers messages "
             f"itself. The response was: {_read_body(http).decode(errors='replace').strip()}"
         )
+
+
+def _pass_on(machine: Machine, data: bytes) -> bool:
+    """Do without HTTP, a third of a message's cost, if the server would only pass a message on."""
+    world, member = machine.world, machine.member
+    if not (world.sources.has_released_server and world.has_accepted_message):
+        return False
+    if not isinstance(member.inbox, trio.MemorySendChannel):
+        return False
+    message = machine.modules.codec.decode(data)
+    if not world.sources.is_whole and message.sender not in member.raft.peers:
+        return False
+    try:
+        member.inbox.send_nowait(message)
+    except trio.WouldBlock:
+        return False
+    return True
 
 
 async def serve_request(machine: Machine, request: Request) -> None:

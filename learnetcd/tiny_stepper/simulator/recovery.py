@@ -25,7 +25,7 @@ class Recovery:
         self._name = name
         self._peers = peers
         self._known = sources.recovered
-        self._is_ours = sources.is_ours
+        self._is_released = sources.own_modules.isdisjoint(["wal", "member"])
         self._is_whole = sources.is_whole
         self._shared = modules
         self._guard = guard
@@ -54,8 +54,8 @@ class Recovery:
         guard = self._guard
         total_lines = guard.total_lines
         guard.renew()
-        # Ours keep no state in their modules, so those need to be executed only once.
-        modules = self._modules if self._is_ours else self._modules.fork()
+        # The released modules keep no state, so they need to be executed only once.
+        modules = self._modules if self._is_released else self._modules.fork()
         try:
             with hidden_process(), guard.counting():
                 modules.load_for_recovery()

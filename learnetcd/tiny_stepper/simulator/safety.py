@@ -33,6 +33,8 @@ class Safety:
         self._logs: dict[str, Log] = {}
         self._committed: dict[int, tuple[Entry, int]] = {}
         """By index: the entry, and the term in which it was first seen to be committed."""
+        self._seen: dict[str, tuple[Entry, ...]] = {}
+        """By member: the start of its log that has been compared with the committed entries."""
         self._applied: dict[int, State] = {}
         """By index: the first member that had applied exactly the entries up to it."""
         self._previous: dict[str, State] = {}
@@ -74,14 +76,15 @@ class Safety:
             commit_index = state.commit_index
             if len(state.roster or states) == 1:
                 commit_index = min(commit_index, max(state.durable.last_index, state.applied_index))
-            for entry in state.log.with_compacted(self._logs.get(state.name, state.log)):
-                if entry.index <= commit_index:
-                    committed, _ = self._committed.setdefault(entry.index, (entry, state.term))
-                    if committed != entry:
-                        reason = f"{state.name} committed another in its place"
-                        losses.append((committed, state.name, "state machine safety", reason))
-        compacted = min(state.log.snapshot.index for state in states)
-        for index in range(compacted + 1, max(self._committed, default=0) + 1):
+            for entry in self._newly_committed(state, commit_index):
+                committed, _ = self._committed.setdefault(entry.index, (entry, state.term))
+                if committed != entry:
+                    reason = f"{state.name} committed another in its place"
+                    losses.append((committed, state.name, "state machine safety", reason))
+        safe_index = min(state.log.snapshot.index for state in states)
+        if not (losses or self.violations):
+            safe_index = max(safe_index, self._safe_index(states))
+        for index in range(safe_index + 1, max(self._committed, default=0) + 1):
             if index in self._committed and (loss := self._find_loss(index, states)):
                 losses.append(loss)
         for loss in sorted(losses, key=lambda loss: not _is_write(loss[0])):
@@ -103,6 +106,26 @@ class Safety:
     def report_stale_read(self, read: Request, change: str) -> None:
         """A linearizable v3 read lacks a change that a client had seen before it."""
         self._report(read.name, "linearizability", f"A linearizable read missed {change}.")
+
+    def _newly_committed(self, state: State, commit_index: int) -> tuple[Entry, ...]:
+        """A member's committed entries, without those that an earlier check has seen."""
+        entries = state.log.with_compacted(self._logs.get(state.name, state.log))
+        seen = self._seen.get(state.name, ())
+        if entries[: len(seen)] != seen:
+            seen = ()
+        new = tuple(entry for entry in entries[len(seen) :] if entry.index <= commit_index)
+        self._seen[state.name] = seen + new
+        return new
+
+    def _safe_index(self, states: Sequence[State]) -> int:
+        """How far some member, and every leader, is known to have the committed entries."""
+
+        def last_seen(state: State) -> int:
+            seen = self._seen[state.name]
+            return seen[-1].index if seen and state.log.holds(seen[-1]) else 0
+
+        leaders = [state for state in states if state.role == "leader"]
+        return min(map(last_seen, leaders)) if leaders else max(map(last_seen, states))
 
     def _check_leader(self, state: State) -> None:
         if state.role != "leader":

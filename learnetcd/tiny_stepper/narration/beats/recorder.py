@@ -70,10 +70,6 @@ class UnfinishedError(Exception):
     """A long wait has paused. Executing its command again continues it."""
 
 
-class UnrecordedError(Exception):
-    """A step that was expected to be routine is not, so its lines should have been recorded."""
-
-
 @dataclass
 class Wait:
     """The steps that Next has skipped so far."""
@@ -89,7 +85,9 @@ class Recorder(Stepper):
     pauses = False
     """Whether a long wait raises `UnfinishedError` now and then."""
     expects_routine = False
-    """Whether it records no lines while only heartbeats are due. See `UnrecordedError`."""
+    """Whether it records no lines while only heartbeats are due."""
+    has_missed_lines = False
+    """Whether such a step has turned out not to be routine, so its lines should have a record."""
     _wait: Wait | None = None
 
     async def execute(self, command: Command) -> Moment:
@@ -302,7 +300,7 @@ class Recorder(Stepper):
                 step.packet.is_routine = False
             is_notable = self._is_notable(step)
             if is_unrecorded and (is_notable or step.gates):
-                raise UnrecordedError
+                self.has_missed_lines = True
             if is_notable:
                 return step
             self.report(step, is_skipped=True)

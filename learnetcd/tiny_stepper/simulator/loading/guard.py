@@ -19,7 +19,7 @@ import trio
 
 from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.tiny_stepper.simulator.loading.imports import file_name
-from learnetcd.tiny_stepper.simulator.loading.sources import Sources
+from learnetcd.tiny_stepper.simulator.loading.sources import SERVER_MODULES, Sources
 from learnetcd.tiny_stepper.simulator.outside.debugging import Debugging
 from learnetcd.tiny_stepper.simulator.system.threads import Blocked
 from learnetcd.tiny_stepper.simulator.system.unsupported import Unsupported
@@ -95,6 +95,9 @@ class Guard:
         self._sources = sources
         self._blocking = dict.fromkeys(_blocking_lines(sources), 0) | dict(blocking)
         self.total_lines = 0
+        skipped = SERVER_MODULES if sources.has_released_server else ()
+        self._uncounted = {sources.paths.get(name) for name in skipped}
+        """A replay must count the same lines, although its messages may skip the server."""
         self._place = "", 0
         self.debugging = debugging
         self._mode = _Mode(is_own_code=False, is_guarded=False, tracer=None)
@@ -149,6 +152,8 @@ class Guard:
             set_trace(mode.tracer)
 
     def _count_line(self, path: str, line: int) -> None:
+        if path in self._uncounted:
+            return
         self.total_lines += 1
         self._place = path, line
         if self._blocking or self.is_abandoned:

@@ -2,6 +2,7 @@
 
 All members of a run share `raft`, `store`, `codec` and the modules that define further messages, so
 that those can be compared. Each start executes the other modules again, as a new process would.
+The released ones keep no state, so unless one of the others has been edited, all are shared.
 """
 
 import builtins
@@ -113,14 +114,16 @@ class Modules:
             self._module("v3.messages")
             for name in "member", "wal":  # those have imported them only for their annotations
                 del sys.modules[self._modules.pop(name).__name__]
-        trial = self.fork()  # report now what no member could import
+        is_shared = sources.own_modules.issubset(self._modules)
+        trial = self if is_shared else self.fork()  # report now what no member could import
         try:
             # Hidden code creates no file, so only a member can tell whether one is missing.
             with hidden_process(), suppress(FileNotFoundError):
                 trial.load_process()
                 trial.load_server()
         finally:
-            trial.unload()
+            if not is_shared:
+                trial.unload()
         self.missing_handlers = trial.missing_handlers
 
     def fork(self) -> Modules:
@@ -144,6 +147,7 @@ class Modules:
             return decode(data, *arguments, **options)
 
         self._modules["codec"] = SimpleNamespace(**vars(self.codec) | {"decode": decode_once})
+        self._modules.pop("wal", None)  # it may have imported the other function
 
     def load_process(self) -> None:
         """Execute what a member needs, and use any classes that were given."""

@@ -37,6 +37,7 @@ if TYPE_CHECKING:
 FOLDER = Path(tiny.__file__).parent
 MAX_SIZE = 7
 IDS = {f"S{number}": number for number in range(1, MAX_SIZE + 1)}
+SERVER_MODULES = ("server", "codec", "routes", "cluster.urls", "cluster.transport")
 MAX_CHANGED_LINES = 12
 """A copy with more deleted lines, or more added ones, is a program of its own."""
 
@@ -109,6 +110,18 @@ class Sources:
         """Whether it is the tiny edition itself, without any of a student's code."""
         is_copy = any(FOLDER not in Path(path).parents for path in self.paths.values())
         return not (is_copy or self.edited or self.raft or self.member)
+
+    @cached_property
+    def own_modules(self) -> frozenset[str]:
+        """The names of the modules that differ from the release, or that it lacks."""
+        released = {module_name(name): text for name, text in released_texts().items()}
+        paths = self.paths.items()
+        return frozenset(name for name, path in paths if self.texts[path] != released.get(name))
+
+    @cached_property
+    def has_released_server(self) -> bool:
+        """Whether a peer's message reaches the inbox only through released code."""
+        return self.own_modules.isdisjoint(SERVER_MODULES)
 
     @cached_property
     def has_own_sender(self) -> bool:
