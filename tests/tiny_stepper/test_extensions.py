@@ -30,8 +30,9 @@ def captions_after(run, action):
 
 def test_the_raft_that_the_member_imports_runs_with_its_new_role(tmp_path):
     subclass = "\nclass Own(Raft):\n    def start_election(self): self.role = 'polling'"
+    last_case = "case Commit():\n                self.saved_commit = record.index"
     design = [
-        ("raft", "self.log.compact(record)", f"...{subclass}"),
+        ("raft", last_case, f"...{subclass}"),
         ("member", "Message, Raft,", "Message, Own as Raft,"),
     ]
     cluster = TinyCluster(projects.copy_of(tmp_path, design))
