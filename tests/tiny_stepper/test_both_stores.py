@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from learnetcd import TinyCluster, events
+from learnetcd.tiny.member import Member
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace, Version
 from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
@@ -103,3 +104,36 @@ def test_a_member_that_catches_up_reports_what_each_transaction_met():
     seen = (event for moment in run.moments[start:] for event in moment.events)
     compared = [event.results for event in seen if isinstance(event, events.TransactionCompared)]
     assert compared == [(True,), (False,)]
+
+
+def test_each_store_has_its_own_history():
+    cluster = TinyCluster(1, layers=True)
+    cluster.put("x", "two")
+    cluster.run_program(cluster.client("Ann").put, "x", "three")
+    assert cluster.get("x") == "two"
+    assert cluster.is_linearizable()
+
+
+def test_a_v2_entry_is_not_taken_for_that_of_a_waiting_v3_request():
+    run = settled(open_run(v3=True), Command("time_out", "S1"))
+    settled(run, replace(V2_PUT, options={"ttl": "1"}))
+    run.perform(Command("partition", groups=(("S1",),)))
+    run.perform(v3_command(api.Renew(5), "S1"))
+    while "sync" not in run.moment.states["S1"].log.entries[-1].command:
+        run.next()
+    assert not run.moment.requests[-1].command
+
+
+def test_whole_members_extend_a_class_of_ones_own():
+    executed = []
+
+    class Counting(Member):
+        def execute(self, command):
+            executed.append(command)
+            super().execute(command)
+
+    cluster = TinyCluster(2, member=Counting, v3=True)
+    cluster.put("x", "three")
+    cluster.etcdctl("set x two")
+    assert cluster.get("x") == "three"
+    assert "two" in executed[0]

@@ -78,6 +78,7 @@ class GatedInputs(trio.abc.ReceiveChannel[object]):
         ]
         if batch := requests_in(item):
             return _requests_of_batch(own, batch, item)
+        own = [request for request in own if not request.v3]
         # A new request can overtake one that waited for a leader, and a command stays in the inbox
         # after its request has timed out. The order decides only if the command names no request.
         named = [request for request in own if _is_command_of(request, label)]

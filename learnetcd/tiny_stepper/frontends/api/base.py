@@ -102,7 +102,7 @@ class TinyBase(TinyClientMethods, CommonCluster[TinyMember]):
 
     def _notify_watchers(self) -> None:
         """In `Cluster`, a store's change and what is sent to its clients are a single step."""
-        if self._run.moment.uses_v3 and not self._hooks.is_calling:
+        if self._run.sources.prefers_v3 and not self._hooks.is_calling:
             failure = "The watchers were not notified"
             self._settle(lambda: self._run.moment.next_gate != "response", failure)
 

@@ -61,8 +61,13 @@ def is_linearizable(moments: Sequence[Moment], key: str | None) -> bool:
         raise UserError("Cannot check a run with etcdctl(), whose tree the checker does not model.")
     if key is not None and not any(_involves(request, key) for request in requests):
         raise UserError(f"There is no history for the key {key!r}. It has had no request.")
-    operations = list(_operations(moments, key))
-    empty = Store(1 if any(request.v3 for request in requests) else 0, frozenset())
+    # The two stores share no keys, so each has a history of its own.
+    return all(_is_store_linearizable(moments, key, v3=v3) for v3 in (False, True))
+
+
+def _is_store_linearizable(moments: Sequence[Moment], key: str | None, *, v3: bool) -> bool:
+    operations = list(_operations(moments, key, v3=v3))
+    empty = Store(1 if v3 else 0, frozenset())
     finding = check(operations, _execute, empty, MAX_SEARCH_STEPS).finding
     if finding is Linearizable.UNKNOWN:
         raise UserError("The run has too many concurrent requests to decide.")
@@ -72,7 +77,7 @@ def is_linearizable(moments: Sequence[Moment], key: str | None) -> bool:
 # --- the history ----------------------------------------------------------------------------------
 
 
-def _operations(moments: Sequence[Moment], key: str | None) -> Iterator[Operation]:
+def _operations(moments: Sequence[Moment], key: str | None, *, v3: bool) -> Iterator[Operation]:
     """One for each response, and one without a deadline for each further copy in a log."""
     called = _steps_of(events.RequestReceived, moments)
     returned = _steps_of(events.RequestCompleted, moments)
@@ -81,7 +86,7 @@ def _operations(moments: Sequence[Moment], key: str | None) -> Iterator[Operatio
     for request in moments[-1].requests:
         asked = None if request.operation else _as_v3(request)
         status = status_of(request)
-        if asked is None or status == "rejected":
+        if asked is None or status == "rejected" or bool(request.v3) != v3:
             continue
         if status == "ok":
             is_checked = key is None or _involves(request, key)
@@ -93,7 +98,7 @@ def _operations(moments: Sequence[Moment], key: str | None) -> Iterator[Operatio
         count = copies[request.command] if request.command else 1
         for _ in range(count - 1 if status == "ok" else count):
             yield Operation(called[request.id], None, asked)
-    for entry, step in appended.items():
+    for entry, step in appended.items() if v3 else ():
         for lease in expired_in(entry.command):
             yield Operation(step, None, api.Revoke(lease))
 

@@ -30,6 +30,7 @@ ASIDES = {
 }
 """The line below a response's caption, by its topic."""
 INVITATION = "Press $ to type an etcdctl command, such as: put x 1"
+ONLY_V3 = "This is the v3 store. It shares no keys with the v2 store."
 NO_WILDCARDS = "To etcd, * is just a character. For many keys, leave it out and add --prefix."
 SILENCE = "A member that is cut off learns of no change, so its watchers get none."
 MOVED = "No error told {} to move. To get one, etcd's Go clients use WithRequireLeader."
@@ -68,6 +69,8 @@ def with_data(
         aside = INVITATION if beat.kind == "idle" else ""
     elif not (aside or moments[-1].requests):
         aside = INVITATION
+    if moments[-1].requests and not moments[-1].uses_v3:
+        aside = ONLY_V3
     return replace(beat, aside=aside)
 
 

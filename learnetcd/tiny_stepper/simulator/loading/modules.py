@@ -100,6 +100,8 @@ class Modules:
         if sources.raft or sources.member:
             # `case RequestVote()` matches only the very class that the method refers to.
             vars(self.raft).update(_dataclasses_of(raft_class))
+            if body := _global_of(raft_class, "Body"):  # a whole member's questions extend it
+                self.raft.Body = body
             shared = _dataclasses_of(sources.member)
             vars(self.store).update(
                 {name: shared[name] for name in shared & vars(self.store).keys()}
@@ -154,7 +156,9 @@ class Modules:
         self._load_core()
         self.raft_class = self._given_raft or self.raft_class
         self.member_class = self._sources.member or self.member_class
-        if self._sources.is_whole:
+        if self._sources.is_whole:  # `Etcd` extends that class, and must know its ticks
+            tick = _global_of(self.member_class, "Tick") or self.member.Tick
+            vars(self.member).update(Member=self.member_class, Tick=tick)
             self.member_class = self._module("etcd").Etcd
 
     def load_for_recovery(self) -> None:

@@ -153,8 +153,6 @@ def read_sources(
     The default is the tiny edition's own folder, or the original if that is what gets imported.
     Both `v3` and `layers` ask for whole members.
     """
-    if layers and member:
-        raise UserError("layers=True cannot be combined with member=.")
     ours = released_sources(snapshot_count, size, v3=v3, layers=layers)
     directory = FOLDER if folder is None else Path(folder).resolve()
     is_copy = directory.resolve() != FOLDER.resolve()
