@@ -137,3 +137,11 @@ def test_whole_members_extend_a_class_of_ones_own():
     cluster.etcdctl("set x two")
     assert cluster.get("x") == "three"
     assert "two" in executed[0]
+
+
+def test_a_member_that_is_left_alone_confirms_its_own_reads():
+    cluster = TinyCluster(2, v3=True)
+    cluster.wait_for_leader()
+    cluster.remove_member(cluster.followers[0])
+    assert cluster.get("x") is None
+    assert cluster.trace(events.ReadConfirmed)

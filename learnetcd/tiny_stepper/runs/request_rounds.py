@@ -90,11 +90,7 @@ def _news(moment: Moment) -> str:
 def _is_futile_timeout(moment: Moment) -> bool:
     if moment.beat.kind != "timeout" or any(sent.expects_response for sent in moment.requests):
         return False
-    return not _has_majority(moment, list(moment.states)[moment.beat.focus[0] - 1])
-
-
-def _has_majority(moment: Moment, name: str) -> bool:
-    return 2 * sum(map(moment.is_running, moment.side_of(name))) > len(moment.states)
+    return not moment.reaches_majority(list(moment.states)[moment.beat.focus[0] - 1])
 
 
 def _is_settled(moment: Moment) -> bool:
@@ -103,4 +99,4 @@ def _is_settled(moment: Moment) -> bool:
         return False
     side = moment.side_of(moment.leader)
     is_waiting = any(sent.expects_response and sent.name in side for sent in moment.requests)
-    return not (is_waiting and _has_majority(moment, moment.leader))
+    return not (is_waiting and moment.reaches_majority(moment.leader))

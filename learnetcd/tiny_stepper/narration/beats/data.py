@@ -223,4 +223,5 @@ def _is_watching(request: Request) -> bool:
 
 
 def _is_cut_off(name: str, now: Moment) -> bool:
-    return 2 * len(now.side_of(name)) <= len(now.states)
+    roster = now.state_of(name).roster or now.states
+    return 2 * len(set(now.side_of(name)).intersection(roster)) <= len(roster)

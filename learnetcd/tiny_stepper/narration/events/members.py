@@ -244,7 +244,7 @@ def _read_events(step: Step) -> Iterator[Event]:
     index = None
     if step.confirmed:  # for a renewal too, as in `Cluster`
         index = step.confirmed.index
-    elif len(step.after) == 1:  # a sole member is a majority, and asks nobody
+    elif step.roster == (step.name,):  # a sole member is a majority, and asks nobody
         reads = [one for one in step.woken if skips_log(one.message) and not one.is_local]
         index = step.new.commit_index if reads else None
     if index is not None:
