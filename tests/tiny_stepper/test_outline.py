@@ -188,7 +188,7 @@ def test_each_item_of_a_random_run_marks_a_line_that_does_what_it_says(seed):
         outline = run.task_outline()
         function = outline.selected.view().function if outline else ""
         beat = run.moment.beat
-        is_after_fsync = beat.code.function == "write_and_sync" and departures(beat)
+        is_after_fsync = beat.code.function in ("write_and_sync", "replace") and departures(beat)
         assert function == ("send_messages" if is_after_fsync else beat.code.function)
         for item in outline.items if outline else ():
             if item.label.startswith(("waits", "resumes")):
