@@ -155,7 +155,8 @@ class Machine:
                     state = state.sharing(self.state)
                 if self.rounds:
                     reads, leases = self.rounds.observe()
-                    state = replace(state, read_round=reads, lease_round=leases)
+                    if reads or leases:
+                        state = replace(state, read_round=reads, lease_round=leases)
                 state = self.world.rosters.complete(state, self.member)
                 stall = find_stall(self)
                 self.state = replace(state, stall=stall) if stall else state

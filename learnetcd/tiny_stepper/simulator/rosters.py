@@ -80,20 +80,21 @@ class Rosters:
         def own(member_id: str) -> str:
             return self.translate(state.name, member_id)
 
-        state = replace(
-            state, voted_for=own(state.voted_for), cluster=self.identities[state.name].cluster
-        )
+        voted_for = own(state.voted_for)
+        cluster = self.identities[state.name].cluster
         if member is None:
-            return state
+            return replace(state, voted_for=voted_for, cluster=cluster)
         self.notice(state.name, member.roster)
         roster = tuple(map(own, member.roster.urls))
         term, vote = state.durable_vote
         removed = [own(member_id) for member_id in member.roster.removed]
-        additions = max(0, len(roster) + len(removed) - self._founders[state.cluster])
+        additions = max(0, len(roster) + len(removed) - self._founders[cluster])
         # One that its roster lacks needs a vote more, because its own must not help.
         usual_quorum = majority(len(roster)) + (state.name not in roster)
         state = replace(
             state,
+            voted_for=voted_for,
+            cluster=cluster,
             roster=roster,
             roster_changes=additions + len(removed),
             quorum=0 if not roster or member.raft.quorum == usual_quorum else member.raft.quorum,

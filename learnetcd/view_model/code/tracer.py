@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from functools import lru_cache
-from inspect import CO_OPTIMIZED, isfunction, ismethod
+from inspect import CO_GENERATOR, CO_OPTIMIZED, isfunction, ismethod
 from pathlib import Path
 from types import CodeType, FrameType
 from typing import Any, NamedTuple, Protocol
@@ -244,6 +244,9 @@ class _Recorder:
             if self._is_recorded(frame):
                 file = frame.f_code.co_filename.rpartition("/")[2]
                 callers.insert(0, CallSite(file, frame.f_code.co_name))
+                tracer = self._tracer_of(frame)
+                if tracer and tracer.call and not frame.f_code.co_flags & CO_GENERATOR:
+                    return (*tracer.call.callers, *callers)
         return tuple(callers)
 
 

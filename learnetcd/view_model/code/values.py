@@ -13,6 +13,7 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import fields, is_dataclass
 from enum import Enum
+from functools import lru_cache
 from inspect import getattr_static
 from itertools import islice
 from types import FrameType, MemberDescriptorType
@@ -206,6 +207,7 @@ def _tests_for_none(test: ast.expr) -> bool:
     return False
 
 
+@lru_cache(maxsize=1024)
 def _is_literal(node: ast.expr) -> bool:
     """Whether an expression is a constant, or a tuple, list or set of constants."""
     parts = node.elts if isinstance(node, ast.Tuple | ast.List | ast.Set) else [node]
@@ -223,7 +225,9 @@ def _is_plain(value: Any, depth: int = 2) -> bool:  # noqa: ANN401
 def short(value: object) -> str:
     """A value in a few characters, or "" if it has no short form."""
     text = _format(value, MAX_DEPTH)
-    if len(text) > MAX_WIDTH and isinstance(value, list | tuple) and is_dataclass(value[0]):
+    if len(text) <= MAX_WIDTH:
+        return "" if text == "…" else text
+    if isinstance(value, list | tuple) and is_dataclass(value[0]):
         counts = Counter(type(item).__name__ for item in value)
         return ", ".join(f"{count} × {name}" for name, count in counts.items())
     for depth in range(MAX_DEPTH, 0, -1):

@@ -178,10 +178,11 @@ def partitions_in(beats: Iterable[Beat]) -> tuple[Sides, ...]:
 def map_frames(beat: Beat, change: Callable[[Frame], Frame]) -> Beat:
     """Make the same change to every frame of a beat."""
     waypoints = (Waypoint(change(point.frame), change(point.ready)) for point in beat.waypoints)
+    before = change(beat.before)
     return replace(
         beat,
-        before=change(beat.before),
-        ready=change(beat.ready),
+        before=before,
+        ready=before if beat.ready is beat.before else change(beat.ready),
         waypoints=tuple(waypoints),
         after=change(beat.after),
     )

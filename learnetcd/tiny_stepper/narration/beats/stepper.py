@@ -122,7 +122,7 @@ class Stepper:
         journal = self.journal
         journal.now_ms = self.world.now_ms
         self._report_cause(step)
-        for own in step.by_member():
+        for own in step.by_active_member():
             self._report_member(own)
         for packet in step.sent:
             drawn = frames.drawn(self.animation, packet)

@@ -67,6 +67,15 @@ def _dataclasses_of(given: type | None) -> dict[str, type]:
     return found
 
 
+@lru_cache(maxsize=1024)
+def _locate(name: str, level: int, importer: str, raft_path: str) -> tuple[Path, str | None]:
+    """The folder in which an import looks, and what it calls the module there."""
+    folder = Path(raft_path).parent
+    if FOLDER in Path(importer).parents:  # ours stands in for a module that the copy lacks
+        folder = FOLDER
+    return folder, local_name(name, level, Path(importer), folder)
+
+
 class _Package:
     """The folder as a package, which executes each of its modules when that is first used."""
 
@@ -326,11 +335,8 @@ class Modules:
         level: int = 0,
     ) -> object:
         """The modules' `__import__`."""
-        folder = Path(self._sources.paths["raft"]).parent
-        file = Path((importer or {}).get("__file__", ""))
-        if FOLDER in file.parents:  # ours stands in for a module that the copy lacks
-            folder = FOLDER
-        local = local_name(name, level, file, folder)
+        file = (importer or {}).get("__file__", "")
+        folder, local = _locate(name, level, file, self._sources.paths["raft"])
         if local is not None:
             module = self._import_local(local, names or ())
             return module if names else self._top_package(name, module)
