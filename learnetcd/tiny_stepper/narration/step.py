@@ -131,7 +131,7 @@ class Step:
     @property
     def changed_keys(self) -> dict[str, bool]:
         """The keys whose values have changed in either store, and whether each still exists."""
-        changed = {}
+        changed: dict[str, bool] = {}
         for v3 in (False, True) if self.old.keyspace != self.new.keyspace else (False,):
             old, new = self.old.keys_of(v3=v3).values, self.new.keys_of(v3=v3).values
             if old != new:

@@ -72,7 +72,7 @@ def _stores(world: World) -> Stores | None:
     versions = newest.keys_of(v3=v3).versions
     revisions = {_encode(key): index for key, index in versions.items() if isinstance(index, int)}
     stores = compare_stores(members, contents(newest), revisions)
-    if stores and newest.keyspace and newest.keys_of(v3=not v3).versions:
+    if newest.keyspace and newest.keys_of(v3=not v3).versions:
         return replace(stores, api="v3" if v3 else "v2")
     return stores
 
