@@ -18,14 +18,27 @@ STATUS_OF_ERROR = {
 """By the code of an `EtcdError`, which is an HTTP status if a change is refused."""
 
 
+class Ids:
+    """A tiny member's ID is text, and etcd's is a number."""
+
+    def to_number(self, member_id: str) -> int:
+        """Convert a member's ID."""
+        return int(member_id, 16)
+
+    def from_number(self, number: int) -> str:
+        """Reverse `to_number`."""
+        return f"{number:x}"
+
+
 class Cluster:
     """The members, as one of them knows them."""
 
-    def __init__(self, member: Any, members: Any, error: Any) -> None:  # noqa: ANN401 (a copy's)
+    def __init__(self, member: Any, members: Any, error: Any, ids: Ids) -> None:  # noqa: ANN401 (a copy's)
         """`members` is the module, and `error` is the class `EtcdError`."""
         self._member = member
         self._members = members
         self._error = error
+        self._ids = ids
 
     async def respond(self, request: Message, header: ResponseHeader) -> Message:
         """List the members, after any change that the request asks for."""
@@ -38,10 +51,11 @@ class Cluster:
                     added = await members.add(member, _only_url(request.peerURLs))
                     return cluster.MemberAddResponse(header, self._describe(added), self._list())
                 case cluster.MemberUpdateRequest():
-                    await members.update(member, f"{request.ID:x}", _only_url(request.peerURLs))
+                    member_id = self._ids.from_number(request.ID)
+                    await members.update(member, member_id, _only_url(request.peerURLs))
                     return cluster.MemberUpdateResponse(header, self._list())
                 case cluster.MemberRemoveRequest():
-                    await members.remove(member, f"{request.ID:x}")
+                    await members.remove(member, self._ids.from_number(request.ID))
                     return cluster.MemberRemoveResponse(header, self._list())
                 case cluster.MemberListRequest(linearizable=True):
                     await member.keys.catch_up_with_log()
@@ -56,7 +70,7 @@ class Cluster:
     def _describe(self, member_id: str) -> cluster.Member:
         body = self._members.render_member(self._member, member_id)
         urls = tuple(body["peerURLs"]), tuple(body["clientURLs"])
-        return cluster.Member(int(member_id, 16), body["name"], *urls)
+        return cluster.Member(self._ids.to_number(member_id), body["name"], *urls)
 
 
 def _only_url(urls: tuple[str, ...]) -> str:

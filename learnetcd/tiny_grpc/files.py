@@ -11,6 +11,7 @@ import trio
 
 from learnetcd.errors import UserError
 from learnetcd.tiny.process import files, options, startup
+from learnetcd.tiny.state import State
 from learnetcd.tiny.v3.api import Keys
 from learnetcd.tiny.wal import WalError
 
@@ -28,8 +29,13 @@ def summarize(file: Path) -> Summary:
     """Check a backup. As in etcd, only the v3 store's keys are counted."""
     with _reporting_errors():
         state = files.read_backup(file)
+    return summarize_state(state, file.stat().st_size)
+
+
+def summarize_state(state: State, size: int) -> Summary:
+    """Summarize a backup that has been read."""
     checksum = crc32(state.snapshot().encode())
-    return Summary(checksum, state.v3.revision, len(state.v3.current(Keys())), file.stat().st_size)
+    return Summary(checksum, state.v3.revision, len(state.v3.current(Keys())), size)
 
 
 def restore(file: Path, name: str, directory: Path, flags: list[str]) -> str:

@@ -15,6 +15,7 @@ from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER
 from learnetcd_tui.app.etcdctl_prompt import send_input
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tiny_stepper.copies import copy_with
+from tests.tiny_stepper.typed import request_of
 
 
 def typed(text, run=None):
@@ -35,18 +36,22 @@ def typed(text, run=None):
         ("watch --recursive /", False, True),
         ("[ann@pot ~]# etcdctl -o extended get /tea\nKey: /tea", False, True),
         ("etcdctl --endpoints=$HOSTS ls", False, True),
-        ("etcdctl --endpoints http://pot:2379 member list", False, True),
+        ("etcdctl --endpoints http://pot:2379 member list", True, True),
+        ("member list -w table", True, False),
+        ("member add m4 http://m4:2380", False, True),
     ],
 )
 def test_a_run_keeps_its_api_unless_a_command_needs_the_other(text, prefers_v2, is_v2):
-    assert parse_input(text, prefers_v2=prefers_v2).is_v2 == is_v2
+    assert {line.api for line in parse_input(text, prefers_v2=prefers_v2).lines} == {
+        2 if is_v2 else 3
+    }
 
 
 @pytest.mark.parametrize(
     ("text", "part"),
     [
-        ("exec-watch /tea -- ls", "`exec-watch`"),
-        ("backup --data-dir d", "`backup`"),
+        ("exec-watch /tea -- ls", "`ls` cannot run here"),
+        ("backup --data-dir d", "--backup-dir"),
         ("get --consistent /tea", "--quorum"),
         ("set /tea green hot", "'hot'"),
         ("set /tea", "a value"),
@@ -64,8 +69,8 @@ def test_what_cannot_run_is_named(text, part):
 
 
 def test_a_switch_does_not_hide_the_flags_after_the_key():
-    ((command, _),) = parse_input("--no-sync mk --in-order /pot -1 --ttl 5").commands
-    assert (command.key, command.value, command.options) == ("pot", "-1", {"ttl": "5"})
+    (request,) = map(request_of, parse_input("--no-sync mk --in-order /pot -1 --ttl 5").lines)
+    assert (request.key, request.value, request.options) == ("pot", "-1", {"ttl": "5"})
 
 
 def test_a_key_counts_down_in_its_tree_and_expires_in_a_few_presses():
@@ -91,14 +96,14 @@ def test_a_watch_prints_each_event_also_in_a_saved_run(tmp_path):
     again = open_run(**saved.settings)
     assert not saved.play(again)
     lines = ["[create] /pot/00000000000000000002", "1", "[set] /tea", "2"]
-    assert again.moment.responses[0].output.splitlines() == lines
+    assert again.moment.jobs[0].output.splitlines() == lines
 
 
 def test_a_note_does_not_hide_the_output():
     controller = typed("watch /tea")
     text = "etcdctl --endpoints=$HOSTS set /tea green; ls"
-    note = send_input(controller, "S1", parse_input(text), controller.perform)
-    assert note.splitlines()[:-1] == ["watch tea: green", "green", "/tea"]
+    report = send_input(controller, "S1", parse_input(text), controller.perform)
+    assert str(report).splitlines()[:-1] == ["watch /tea: green", "green", "/tea"]
 
 
 @pytest.mark.parametrize(
@@ -123,7 +128,7 @@ def test_an_error_is_explained_by_the_rule_that_failed(line, code, rule):
 
 def test_an_ended_watch_prints_no_more_also_in_a_saved_run(tmp_path):
     controller = typed("watch --forever /tea; set /tea 1")
-    (ending,) = controller.run.watch_endings()
+    (ending,) = controller.run.endings()
     controller.perform(ending)
     write_run(typed("set /tea 2", controller.run).run, tmp_path / "tea.run")
     saved = read_run(tmp_path / "tea.run")
@@ -138,8 +143,8 @@ def test_a_leaders_removal_names_the_catch_up_and_the_successor():
         run.next()
     controller = TinyController(run)
     assert run.moment.leader == "S1"
-    note = send_input(controller, "S1", parse_input("member remove S1"), controller.perform)
-    assert f"{run.moment.leader} has become the leader" in note
+    report = send_input(controller, "S1", parse_input("member remove S1"), controller.perform)
+    assert f"{run.moment.leader} has become the leader" in report.note
     assert [tile.text for tile in controller.frame.members[1].log][1] == "catch-up"
     for _ in range(3):
         controller.next()
@@ -192,5 +197,5 @@ def test_the_log_marks_a_write_that_the_store_has_refused():
 
 def test_the_prompt_takes_a_put_as_the_captions_write_it():
     result = parse_input("put x=1")
-    assert result.commands == parse_input("put x 1").commands
+    assert result.lines == parse_input("put x 1").lines
     assert "put x 1" in result.notes[0]

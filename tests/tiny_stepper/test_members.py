@@ -42,7 +42,7 @@ def etcdctl(cluster, line):
     """Type a command at the leader, and return what it prints."""
     cluster._run.etcdctl(cluster.wait_for_leader().name, line)
     cluster.run_until(lambda: cluster.requests[-1].done)
-    return cluster._run.moment.responses[-1].output
+    return cluster._run.moment.jobs[-1].output.rstrip()
 
 
 @pytest.mark.parametrize("name", [scenario.name for scenario in MEMBER_STORIES])
@@ -127,7 +127,10 @@ def test_a_run_of_0_20_removes_the_member_that_had_its_id(tmp_path):
     etcdctl(cluster, "member remove S3")
     path = tmp_path / "run"
     write_run(cluster._run, path)
-    path.write_text(path.read_text().replace('"key": "S3"', '"key": "6f9f7d7e"'))
+    old = '{"verb": "delete", "name": "S1", "key": "6f9f7d7e", "operation": "member remove"}'
+    text, replaced = re.subn(r'{"verb": "etcdctl".*', old, path.read_text())
+    assert replaced == 1
+    path.write_text(text.replace("run 5", "run 4"))
     saved = read_run(path)
     run = open_run(**saved.settings)
     assert saved.play(run) == ""
@@ -262,7 +265,7 @@ def test_the_prompt_prints_what_etcdctl_does():
     assert f"etcdctl member remove {member_id}" in etcdctl(cluster, "member remove spare")
     removed = etcdctl(cluster, f"member remove {member_id}")
     assert removed == f"Removed member {member_id} from cluster"
-    with pytest.raises(UserError, match="NAME URL"):
+    with pytest.raises(UserError, match="<name> <peerURL>"):
         etcdctl(cluster, "member add spare")
 
 

@@ -10,7 +10,7 @@ from learnetcd.stepping.prompt.cluster.etcdctl_lines import reason_for_real_mach
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_clients import outcome_label
 from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
-from learnetcd.tiny_stepper.runs.prompt.commands import parse_command, parse_input
+from learnetcd.tiny_stepper.runs.prompt.commands import parse_input
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
 from learnetcd.view_model.pictures import DATA, INSIDE, RAFT
@@ -18,6 +18,7 @@ from learnetcd_tui.app.etcdctl_prompt import send_input
 from learnetcd_tui.app.tiny_application import TinyApplication
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.stepping.stage.model.test_member_map import assert_has_no_gap
+from tests.tiny_stepper.typed import parse_command, request_of
 from tests.tui.screen_helpers import SMALL
 from tests.tui.terminal_user import use
 
@@ -60,7 +61,7 @@ etcdctl txn -i
 )
 def test_an_input_is_read_as_a_shell_reads_it(text, requests):
     typed = parse_input(text)
-    assert [command.request for command in typed.commands] == requests
+    assert [request_of(line).message for line in typed.lines] == requests
     assert (typed.notes, typed.open_txn) == ([], None)
 
 
@@ -69,14 +70,14 @@ def test_an_input_is_read_as_a_shell_reads_it(text, requests):
     [
         ("etcdctl --endpoints=$HOSTS get tea", "--endpoints"),
         ("ETCDCTL_CACERT=ca.pem get tea", "--cacert"),
-        ("get tea -w json --hex", "--write-out and --hex"),
+        ("get tea --debug --dial-timeout=1s", "--debug and --dial-timeout"),
         ("docker exec -it db etcdctl get tea", "docker exec"),
         ("$ get tea\ndel tea", "without a prompt"),
     ],
 )
 def test_a_part_without_effect_is_named(text, part):
     typed = parse_input(text)
-    assert [command.request for command in typed.commands] == [GET]
+    assert [request_of(line).message for line in typed.lines] == [GET]
     assert part in " ".join(typed.notes)
     with pytest.raises(UserError, match="one command"):  # its callers show no notes
         parse_command(text)
@@ -92,19 +93,19 @@ def test_a_part_without_effect_is_named(text, part):
         ("get tea > file", "redirections"),
         ("get tea || put tea 1", "||"),
         ("watch tea &", "`&`"),
-        ("watch tea -- ls", "a command"),
+        ("watch tea -- ls", "`ls` cannot run here"),
+        ("lock tea -- sh -c 'echo 1; rm x'", "`rm x` cannot run here"),
         ("for k in a b; do del $k; done", "`for`"),
         ("get <key>", "placeholder"),
         ("get tea --user=ann:secret", "no users"),
         ("ETCDCTL_API=2 etcdctl del tea", "only the v3 API"),
         ("export ETCDCTL_API=2; del tea", "only the v3 API"),
-        ("mkdir /tea; put tea 1", "one API"),
         ("set tea $COLOR", "COLOR} is not set"),
         ("set tea 1 --swap-with-value $COLOR", "COLOR} is not set"),
         ("KEY=tea", "no command"),
         ("txn\n\nget tea #again", "no comments"),
         ("txn\n\nput tea 1; get tea", "no use for 'get tea'"),
-        ("put tea 1\nlock tea", "Nothing was sent, because of: lock tea"),
+        ("put tea 1\ndefrag", "Nothing was sent, because of: defrag"),
     ],
 )
 def test_a_part_that_cannot_run_is_named(text, part):
@@ -138,10 +139,10 @@ def test_the_full_editions_prompt_is_advised_only_for_what_it_has(verb):
 @pytest.mark.parametrize("command", ["set x 1", "put x 1", "get x"])
 @pytest.mark.parametrize("name", ["S1", "S2"])
 def test_inside_skips_no_number_for_a_request_before_the_first_election(command, name):
-    typed = parse_input(command)
-    controller = TinyController(Watcher(None).run if typed.is_v2 else open_run(v3=True))
+    (line,) = parse_input(command).lines
+    controller = TinyController(open_run(layers=True) if line.api == 2 else open_run(v3=True))
     controller.show(INSIDE)
-    controller.run.etcdctl(name, typed.commands[0])
+    controller.run.etcdctl(name, line)
     while controller.run.moment.requests[0].expects_response:
         controller.next()
         assert_has_no_gap(controller.view().beat.board)
@@ -170,7 +171,7 @@ def start(picture=DATA):
 
 
 def send(controller, text):
-    return send_input(controller, "S1", parse_input(text), controller.perform)
+    return str(send_input(controller, "S1", parse_input(text), controller.perform))
 
 
 @pytest.mark.parametrize("picture", [RAFT, DATA, INSIDE])
@@ -223,9 +224,9 @@ def test_pasted_lines_run_after_enter_and_a_refused_block_stays_in_the_field():
 
     async def scenario(user):
         await user.type("$")
-        await user.paste("put a 1\rlock a\r")
+        await user.paste("put a 1\rdefrag\r")
         await user.type("enter")
-        assert "put a 1⏎lock a" in user.screen
+        assert "put a 1⏎defrag" in user.screen
         assert not app.controller.run.moment.requests
         await user.type("escape", "$")
         await user.paste(f"put a 1\r\nput b 2 --endpoints=db:2379\r\n{TRANSACTION}")
@@ -271,6 +272,6 @@ def test_a_watch_can_be_ended(mode, line, keys):
         assert "Ctrl+C end watch" in user.screen
         await user.type(*keys)
         assert app.controller.run.moment.responses[0].text == "canceled"
-        assert "Ctrl+C" not in user.screen
+        assert "Ctrl+C end" not in user.screen
 
     use(app, scenario, SMALL)

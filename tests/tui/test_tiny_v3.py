@@ -12,7 +12,6 @@ from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
 from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
 from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
 from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
-from learnetcd.tiny_stepper.runs.prompt.commands import parse_command
 from learnetcd.tiny_stepper.runs.prompt.examples import example_commands, example_txn
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
@@ -23,6 +22,7 @@ from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd_tui.app.tiny_application import TinyApplication
 from learnetcd_tui.app.tiny_keys import TINY_KEYS
 from learnetcd_tui.players.tiny_controller import TinyController
+from tests.tiny_stepper.typed import parse_command
 from tests.tui.screen_helpers import SMALL
 from tests.tui.terminal_user import use
 
@@ -49,16 +49,16 @@ def test_a_command_has_the_syntax_of_etcdctl(text, expected):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("store x 1", "Expected put, get"),
-        ("alarm list", "full edition"),
+        ("store x 1", "Expected a command of etcdctl"),
+        ("alarm disarm", "full edition"),
         ("put x", "a key and a value"),
         ("txn\n\nput x", "a key and a value"),
         ("watch", "watch pods/ --prefix"),
-        ("help", "Examples: put x 1"),
+        ("help", "In v3: put x 1"),
         ("put 'x", "a closing '"),
         ("put '' 1", "key is not provided"),
         ("get x --revision=2", "unknown flag"),
-        ("get x --sort-by=VALUE", "does not support"),
+        ("put x 1 --ignore-lease", "does not support"),
         ("lease grant", "Expected: lease grant"),
         ("lease grant soon", "soon"),
         ("lease revoke xyz", "lease ID"),

@@ -12,6 +12,7 @@ rounds and captions. After each key, it describes only the members or the rows t
 import re
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
+from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.view_model.model import Beat, Member
@@ -28,6 +29,9 @@ from learnetcd.views.pages import catalog
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.tiny_application import TinyApplication
 from learnetcd_tui.tabs.layout import as_plain_text
+
+if TYPE_CHECKING:
+    from learnetcd_tui.app.etcdctl_prompt import Report
 
 HINT = "Press Enter to step. Type left to go back, ? to ask why, or F1 to list all keys."
 MAX_ENTRIES = 6
@@ -56,6 +60,7 @@ class Narrator:
         self._emit = emit
         self._lines: Iterator[str] = iter(())
         self._said = 0
+        self._told_step = -1
         """How many lines it has printed. Silence would leave a listener unsure."""
         self._described: list[str] = []
 
@@ -156,23 +161,29 @@ class Narrator:
 
     def _send_command(self, command: str) -> None:
         """`txn` takes its three parts from the following lines, as in `etcdctl txn -i`."""
-        from learnetcd.tiny_stepper.runs.prompt import commands as prompt  # lazy: it loads etcdctl
-        from learnetcd_tui.app.etcdctl_prompt import send_input
+        from learnetcd.tiny_stepper.runs.prompt.transactions import PARTS  # lazy: etcdctl
+        from learnetcd_tui.app.etcdctl_prompt import parse_at, send_input
 
         if not command:
             raise UserError("Expected an etcdctl command after $, as in: $ put x 1")
-        is_v3 = self._tiny.player.controller.run.moment.uses_v3
-        parse = partial(prompt.parse_input, prefers_v2=not is_v3)
-        typed = parse(command)
-        for part in prompt.TXN_PARTS if typed.open_txn is not None else ():
-            self._say(f"Type the {part}, one on each line, and then an empty line.")
-            command = "\n".join([command, *iter(lambda: next(self._lines, ""), ""), ""])
-        typed = parse(command)  # a mistake must not start v3
         player = self._tiny.player
         name = player.controller.frame.name(player.controller.target_member)
-        self._tiny.use_api(is_v2=typed.is_v2)
+        parse = partial(parse_at, player.controller.run.moment, name)
+        typed = parse(command)
+        for part in PARTS if typed.open_txn is not None else ():
+            self._say(f"Type the {part}, one on each line, and then an empty line.")
+            command = "\n".join([command, *iter(lambda: next(self._lines, ""), ""), ""])
+        typed = parse(command)
+        self._tiny.prepare_for(typed)
         perform = partial(self._perform, answer="")
-        self._say(send_input(player.controller, name, typed, perform))
+        self._tell_report(send_input(player.controller, name, typed, perform))
+
+    def _tell_report(self, report: Report) -> None:
+        """A command has gone on after its first step, so tell where it has ended."""
+        beat = self._player.controller.view().beat
+        if beat.last != self._told_step:
+            self._tell_step()
+        self._say(report.note if report.output == beat.aside else str(report))
 
     def _search(self, words: str) -> None:
         """List what is possible, or do what the menu would offer first for some words."""
@@ -190,6 +201,11 @@ class Narrator:
             self._press(item.key, "")
         elif (action := menu.actions[item]).is_command:
             self._say(f"To {item.text}, type: $ {action.default}")
+        elif action.verb == "cancel":
+            from learnetcd_tui.app.etcdctl_prompt import interrupt  # lazy: etcdctl
+
+            perform = partial(self._perform, answer="")
+            self._tell_report(interrupt(self._tiny.player.controller, action, perform))
         else:
             self._perform(action, "")
 
@@ -232,6 +248,7 @@ class Narrator:
         state = self._application.screen_state()
         beat = state.view.beat
         self._say(beat.caption, state.aside or beat.aside)
+        self._told_step = beat.last
         self._tell_picture()
 
     def _tell_picture(self) -> None:

@@ -10,6 +10,7 @@ from learnetcd.tiny_stepper.drawing.frames.drawing import is_sync
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import expired_in, question_name
 from learnetcd.tiny_stepper.simulator.client import Request
 from learnetcd.tiny_stepper.simulator.faults import Faults, Link
+from learnetcd.tiny_stepper.simulator.jobs import EtcdctlJob
 from learnetcd.tiny_stepper.simulator.loading.guard import Failure
 from learnetcd.tiny_stepper.simulator.machine import Gate
 from learnetcd.tiny_stepper.simulator.read_rounds import ReadRound
@@ -30,7 +31,7 @@ Cause = Literal[
     "fsync",
     "response",
     "drop",
-    "action",  # the step's `action` says which
+    "action",  # the step's `action` says which, unless etcdctl exits
     "crash",
     "restart",
     "partition",
@@ -58,6 +59,8 @@ class Step:
     action: Action | None = None
     subject: str = ""
     """What a member holds or releases, or the members whose timers are set."""
+    job: EtcdctlJob | None = None
+    """The etcdctl command that is interrupted, or that exits at its gate."""
     before: dict[str, State] = field(default_factory=dict)
     after: dict[str, State] = field(default_factory=dict)
     sent: list[Packet] = field(default_factory=list)

@@ -8,6 +8,7 @@ differently, `saved_run` warns.
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
+from typing import Any
 
 from learnetcd.tiny.process.upgrade import id_of
 from learnetcd.tiny.v3 import api
@@ -25,6 +26,28 @@ MAX_BASE = 10_000
 """0.20 named an added member after a log index, which no stepped run takes this far."""
 
 
+def with_line(document: dict[str, Any]) -> dict[str, Any]:
+    """Version 4 has the request of a typed command, or the name of an operation."""
+    key, value = document.get("key", ""), document.get("value") or ""
+    match document:
+        case {"words": words}:
+            line = {"words": words}
+        case {"operation": "member add"}:
+            line = {"words": ["member", "add", key, value]}
+        case {"operation": "member remove"}:
+            line = {"words": ["member", "remove", key], "subject": value}
+        case {"operation": "backup"}:
+            line = {"words": ["backup", "--backup-dir=backup"]}
+        case {"operation": "member list" | "cluster-health" as operation}:
+            line = {"words": operation.split()}
+        case _:
+            return document
+    kept: dict[str, Any] = {
+        name: field for name, field in document.items() if name in ("name", "client")
+    }
+    return {"verb": "etcdctl", "line": line, **kept}
+
+
 def adapted(commands: Iterable[Command], run: TinyRun) -> Iterator[Command]:
     """Yield commands, which the caller performs one at a time. Those of today's runs are kept."""
     for command in commands:
@@ -34,8 +57,9 @@ def adapted(commands: Iterable[Command], run: TinyRun) -> Iterator[Command]:
             if not (is_changing and command.name and command.name not in run.names):
                 break
             yield Command("next")
-        if command.operation == "member remove" and not command.value:
-            command = replace(command, value=_member_with(command.key, run))
+        if (line := command.line) and line.words[:2] == ("member", "remove") and not line.subject:
+            subject = _member_with(line.words[-1], run) or ""
+            command = replace(command, line=replace(line, subject=subject))
         yield replace(command, message=_message_like(command.message, run.moment))
 
 

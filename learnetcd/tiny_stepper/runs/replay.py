@@ -187,15 +187,17 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
             return "it is for other members"
         case "restart" if now.states[name].has_left:
             return f"{name} has been removed"
-        case "cancel" if not _is_still_open(action.request, before, now):
+        case "cancel" if action.job and not _is_still_running(action.job, before, now):
+            return "that command is not running"
+        case "cancel" if not (action.job or _is_still_open(action.request, before, now)):
             return "that request is not open"
         case _ if action.message and not same_message(action, before, now):
             return "that message is not sent"
         case "restart" if now.states[name].is_up:
             return f"{name} is running"
-        case "crash" | "put" | "get" | "delete" | "watch" | "time_out" if not now.states[
-            name
-        ].is_up:
+        case "crash" | "etcdctl" | "put" | "get" | "delete" | "watch" | "time_out" if (
+            not now.states[name].is_up
+        ):
             return f"{name} is down"
         case "time_out" if now.states[name].role == "leader":
             return f"{name} is the leader"
@@ -209,6 +211,12 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
         obstacle, _, _ = str(error).partition(". ")
         return obstacle.removesuffix(".")
     return ""
+
+
+def _is_still_running(number: int, before: Moment, now: Moment) -> bool:
+    """If a replay has skipped a command, another one may have this number."""
+    titles = [job.title for job in before.jobs if job.number == number]
+    return any(job.number == number and job.title in titles and job.is_running for job in now.jobs)
 
 
 def _is_still_open(request_id: int, before: Moment, now: Moment) -> bool:

@@ -24,6 +24,8 @@ def ends_request(moments: Sequence[Moment], number: int) -> bool:
         return True
     if _news(moment) == "response" and any(sent.expects_response for sent in moment.requests):
         return True  # the next response gets a press of its own
+    if _news(moment) == "response" and moment.next_gate == "request":
+        return True  # and so does the next request of the same command
     if moment.beat.kind == "request" and sum(sent.expects_response for sent in moment.requests) > 1:
         return True  # the start of a race
     if _is_futile_timeout(moment):

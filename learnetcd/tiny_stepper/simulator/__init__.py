@@ -5,8 +5,9 @@ Each folder imports only those above it:
     system/    a member's operating system: its disk, threads and clock
     outside/   what still reaches the real machine: logging and a debugger
     loading/   reads a folder, finds its edits, and executes it in private modules
+    etcdctl/   runs the project's etcdctl as one of the clients
 
 Modules, in reading order: `state`, `rosters`, `read_rounds`, `recovery`, `activity`, `machine`,
-`inbox`, `senders`, `tasks`, `client`; the other clients, `v3_client`, `etcdctl` and `operations`;
+`inbox`, `senders`, `tasks`, `client`; `v3_client`, `backups` and `jobs`;
 `safety`, `faults`, `freezer`, `world`; and its thread, `instrument` and `host`.
 """

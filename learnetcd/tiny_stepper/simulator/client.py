@@ -2,7 +2,8 @@
 
 import json
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from contextlib import suppress
+from dataclasses import dataclass, field
 from functools import lru_cache
 from http import HTTPStatus
 from itertools import count
@@ -40,9 +41,6 @@ FALSE_CONDITION = (HTTPStatus.NOT_FOUND, HTTPStatus.PRECONDITION_FAILED)
 CLIENT = "client"
 _decode = lru_cache(maxsize=256)(api.decode)
 
-type RawResponse = tuple[int, Mapping[str, str], bytes]
-"""A status, headers and a body."""
-
 RequestVerb = Literal["put", "get", "delete", "watch"]
 
 
@@ -63,10 +61,6 @@ class Response:
     """etcd's `errorCode`, if the response has one."""
     v3: Any = None
     """The `api.Response` to a v3 request."""
-    output: str = ""
-    """What etcdctl has printed, if it has sent the request."""
-    has_failed: bool = False
-    """Whether that is an error, as it is for a missing key."""
 
 
 CONNECTION_LOST = Response("unknown", "connection lost")
@@ -92,8 +86,12 @@ class Request:
     """Further parameters of the v2 API, such as `prevValue`, `waitIndex` or `ttl`."""
     is_in_order: bool = False
     """Whether a put creates the next key in a directory."""
-    words: tuple[str, ...] = ()
-    """The v2 command of etcdctl that has sent it. Its watch may go on after an event."""
+    job: int = 0
+    """The number of the etcdctl command that has sent it."""
+    is_follow_up: bool = False
+    """Whether that command has sent another before, so that the user has not asked for this one."""
+    typed_verb: str = ""
+    """That command's verb, if the request is for v2's keys. Its watch may go on after an event."""
     response: Response = Response()
     command: str = ""
     """What its handler has put into the member's inbox."""
@@ -114,6 +112,8 @@ class Request:
     """The revision up to which a v3 watch has been sent every change."""
     operation: str = ""
     """What an operator asks for, such as `member add`. The key and the value are its arguments."""
+    operation_path: str = ""
+    """The path of its first HTTP request."""
 
     @property
     def message(self) -> object:
@@ -123,18 +123,20 @@ class Request:
     @property
     def expects_response(self) -> bool:
         """Whether it waits, and is not a stream, which may wait forever."""
-        is_stream = self.notices or (self.words and self.verb == "watch")
+        is_stream = self.notices or (self.typed_verb and self.verb == "watch")
         return self.response.state == "waiting" and not is_stream
 
     @property
     def label(self) -> Label:
         """`put x=1`, or `put x=2 (prevValue 1)`."""
+        if self.v3 and "arranged" in self.options:
+            return Label(request_label(self.message), option("sorted or filtered"))
         if self.v3:
             return request_label(self.message)
         if self.operation:
             words = f"{self.operation} {self.key}".strip()
             return Label(abbreviation(words, words.removeprefix("member ")), verb=self.operation)
-        if self.words:
+        if self.typed_verb:
             return _typed_label(self)
         options = ", ".join(f"{name} {value}" for name, value in self.options.items())
         operand = _operand(self.key, self.value)
@@ -156,7 +158,7 @@ class Request:
     def path(self) -> str:
         """The path of its URL."""
         if self.operation:
-            return "/backup" if self.operation == "backup" else "/v2/members"
+            return self.operation_path
         return f"/v2/keys/{quote(self.key.removeprefix('/'))}"
 
     @property
@@ -194,7 +196,7 @@ def is_swap(request: Request) -> bool:
 
 def _typed_label(request: Request) -> Label:
     """`mk jobs/+=mail (TTL 5)`. etcdctl's verb already says what some options would."""
-    verb = request.words[0]
+    verb = request.typed_verb
     operand = path_label(request.key)
     if request.value is not None:
         pair = in_order_label if request.is_in_order else pair_label
@@ -218,8 +220,8 @@ async def serve_message(machine: Machine, packet: Packet) -> None:
     if is_unseen and _pass_on(machine, data):
         return
     handler = machine.modules.peer_handler(machine.member)
-    http, sent = _encode(machine.name, "POST", "/raft", data)
-    await _exchange(machine, handler, http, sent)
+    http, sent = encode(machine.name, "POST", "/raft", data)
+    http.receive_data(await exchange(machine, handler, sent))
     response, _ = http.trailing_data
     if not response.startswith(b"HTTP/1.1 4"):
         world.has_accepted_message = True
@@ -249,71 +251,35 @@ def _pass_on(machine: Machine, data: bytes) -> bool:
 
 async def serve_request(machine: Machine, request: Request) -> None:
     """Let a member's server handle a client's request, and record the response."""
-    if not request.words:
-        await _serve_once(machine, request)
-        return
-    from learnetcd.tiny_stepper.simulator import etcdctl  # lazy: see there
-
-    responses = []
-    while raw := await _serve_once(machine, request):
-        responses.append(raw)
-        output, following, has_failed = etcdctl.run(request.words, responses)
-        output = output.rstrip("\n")
-        request.response = replace(request.response, output=output, has_failed=has_failed)
-        if following is None:
-            return
-        request.response = replace(request.response, state="waiting")
-        request.options = {**request.options, "waitIndex": following.query["waitIndex"]}
-
-
-async def _serve_once(machine: Machine, request: Request) -> RawResponse | None:
     writes = [write for write in _writes(machine, request) if write.path == request.path]
     acknowledged = [write for write in writes if write.response.action]
     sends = count(1)
 
-    async def on_send() -> None:
+    async def on_send(_data: bytes) -> None:
         # A watch gets its headers at once, so its step is that of the body.
         if next(sends) == (2 if request.verb == "watch" else 1):
             await machine.wait_at("response", request=request)
 
     handler = machine.modules.client_handler(machine.member)
     body = b"" if request.value is None else urlencode({"value": request.value}).encode()
-    http, request.sent = _encode(machine.name, request.method, request.target, body)
-    await _exchange(machine, handler, http, request.sent, on_send)
+    http, request.sent = encode(machine.name, request.method, request.target, body)
+    received = await exchange(machine, handler, request.sent, on_send)
     if not machine.is_caller_alive():
-        return None
-    request.received, _ = http.trailing_data
+        return
+    request.received = received
+    http.receive_data(received)
     try:
         head: Any = http.next_event()
-        data = _read_body(http)
-        request.response = _read_response(request, head, data)
+        request.response = _read_response(request, head, _read_body(http))
     except h11.ProtocolError, ValueError, LookupError, TypeError, AttributeError:
         request.response = Response("unknown", "malformed response")
-        return None
+        return
     if request.verb == "get" and request.response.state == "ok":
         missed = [*_missed_writes(request.response, acknowledged, _writes(machine, request))]
         if request.is_quorum_read:
             machine.world.safety.check_read(request, missed)
         elif missed:
             request.missed = missed[0].label.without_options
-    return head.status_code, {name.decode(): text.decode() for name, text in head.headers}, data
-
-
-async def fetch(
-    machine: Machine,
-    request: Request,
-    handler: Callable[..., Awaitable[None]],
-    method: str,
-    path: str,
-    document: object,
-) -> tuple[int, bytes]:
-    """Make one of an operation's exchanges, and return the status and the body."""
-    body = json.dumps(document).encode() if document else b""
-    http, request.sent = _encode(machine.name, method, path, body, is_json=bool(body))
-    await _exchange(machine, handler, http, request.sent)
-    request.received, _ = http.trailing_data
-    head: Any = http.next_event()
-    return head.status_code, _read_body(http)
 
 
 def _missed_writes(
@@ -354,27 +320,25 @@ def _writes(machine: Machine, read: Request) -> list[Request]:
     ]
 
 
-def _encode(
-    host: str, method: str, target: str, body: bytes, *, is_json: bool = False
+def encode(
+    host: str, method: str, target: str, body: bytes, headers: Mapping[str, str] | None = None
 ) -> tuple[h11.Connection, bytes]:
     """The client's side of a new connection, and the bytes of its request."""
     http = h11.Connection(h11.CLIENT)
-    headers = [("Host", host), ("Content-Length", str(len(body)))]
-    if is_json:
-        headers.append(("Content-Type", "application/json"))
-    head = h11.Request(method=method, target=target, headers=headers)
+    fields = {"Host": host, "Content-Length": str(len(body)), **(headers or {})}
+    head = h11.Request(method=method, target=target, headers=list(fields.items()))
     parts = (head, h11.Data(body), h11.EndOfMessage())
     return http, b"".join(http.send(part) or b"" for part in parts)
 
 
-async def _exchange(
+async def exchange(
     machine: Machine,
     handler: Callable[..., Awaitable[None]],
-    http: h11.Connection,
     request: bytes,
-    on_send: Callable[[], Awaitable[None]] | None = None,
-) -> None:
-    """Serve a connection with one request, and leave the response unread in the client's side."""
+    on_send: Callable[[bytes], Awaitable[None]] | None = None,
+) -> bytes:
+    """Serve a connection with one request, and return the response. `on_send` sees each part."""
+    received = bytearray()
     incoming = MemoryReceiveStream()
     incoming.put_data(request)
 
@@ -384,11 +348,16 @@ async def _exchange(
         finally:
             incoming.put_eof()  # not earlier, or the handler would see its client hang up
 
-    outgoing = MemorySendStream(send_all_hook=on_send)
-    stream = trio.StapledStream(outgoing, incoming)
-    await machine.modules.server.serve_connection(handle, stream)
-    outgoing.close()
-    http.receive_data(bytes(outgoing.get_data_nowait()))
+    async def take_data() -> None:
+        with suppress(trio.WouldBlock):  # the server has sent no bytes
+            data = bytes(outgoing.get_data_nowait())
+            received.extend(data)
+            if on_send:
+                await on_send(data)
+
+    outgoing = MemorySendStream(send_all_hook=take_data)
+    await machine.modules.server.serve_connection(handle, trio.StapledStream(outgoing, incoming))
+    return bytes(received)
 
 
 def _read_body(http: h11.Connection) -> bytes:

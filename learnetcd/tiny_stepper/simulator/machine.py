@@ -35,7 +35,9 @@ if TYPE_CHECKING:
 NAMES = ("S1", "S2", "S3")
 """The members of the scenarios and the films."""
 
-GateKind = Literal["proposal", "message", "fsync", "response"]
+GateKind = Literal["proposal", "message", "fsync", "response", "request", "exit"]
+CLIENT_GATES = ("request", "exit")
+"""Those at which etcdctl waits, and no member."""
 
 current_machine: ContextVar[Machine] = ContextVar("current_machine")
 
@@ -51,6 +53,10 @@ class Gate:
     command: str = ""
     request: Request | None = None
     packet: Packet | None = None
+    job: int = 0
+    """The number of the etcdctl command that is about to exit."""
+    is_canceled: bool = False
+    """Whether its response has lost its client."""
     calls: list[Call] = field(default_factory=list)
     """Those that have prepared a response, in an earlier step."""
     task: trio.lowlevel.Task = field(default_factory=trio.lowlevel.current_task)
@@ -186,7 +192,7 @@ class Machine:
         self.world.pending.insert(position, gate)
         with trio.CancelScope(shield=True):  # or a timeout would lose the input that it holds
             await gate.opened.wait()
-        if not self.is_caller_alive():
+        if gate.is_canceled or not self.is_caller_alive():
             await trio.lowlevel.checkpoint_if_cancelled()
 
     async def send_tick(self) -> None:

@@ -16,13 +16,11 @@ CLIENT_HANDLER = "client handler"
 NAMES_BY_FUNCTION = {
     ".Machine._run": MAIN,
     ".Machine.send_tick": "timer",
-    ".simulation.client.serve_request": CLIENT_HANDLER,
-    ".operations.serve_operation": CLIENT_HANDLER,
-    ".serve_health": CLIENT_HANDLER,
-    ".v3.client.serve_call": CLIENT_HANDLER,
-    ".v3.client.serve_watch": "watch stream",
-    ".simulation.client.serve_message": "peer handler",
-    ".Senders._send_to_peer": "peer sender",
+    ".client.serve_request": CLIENT_HANDLER,
+    ".Connection.serve": CLIENT_HANDLER,
+    ".v3_client.serve_call": CLIENT_HANDLER,
+    ".v3_client.serve_watch": "watch stream",
+    ".client.serve_message": "peer handler",
     ".Member.run_timer": "timer",
 }
 

@@ -1,8 +1,9 @@
 """The far end of a v3 call. It stands in for `learnetcd.tiny_grpc`, and calls the same methods."""
 
-from collections.abc import AsyncGenerator, Sequence
-from contextlib import aclosing
+from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
+from contextlib import aclosing, suppress
 from dataclasses import fields, is_dataclass, replace
+from functools import partial
 from typing import Any, Literal, get_args, get_origin
 
 import trio
@@ -48,24 +49,52 @@ def _has_type(value: Any, kind: Any) -> bool:  # noqa: ANN401
 async def serve_call(machine: Machine, request: Request) -> None:
     """Let a member execute a request, and record the response."""
     own = machine.modules.api
-    message = own.decode(request.v3)
+    with suppress(own.RequestError):
+        await call_member(machine, request, own.decode(request.v3))
+
+
+async def call_member(machine: Machine, request: Request, message: Any) -> Any:  # noqa: ANN401 (a copy's classes)
+    """The same, given the request in the member's own classes. Return or raise as it does."""
+    own = machine.modules.api
     has_id = isinstance(message, own.Grant) and message.id
     if has_id and not machine.world.sources.recording:
         # In a saved run, the member had drawn this ID. Its later timeouts must stay as they were.
         machine.random.randrange(1, 2**63)
+
+    def without_pages(response: Any) -> object:  # noqa: ANN401
+        """A sorted read's result has a class that the log never needs."""
+        results = [own.Result(result.kvs, result.count) for result in response.results]
+        return replace(response, results=results)
+
+    return await record_call(machine, request, partial(machine.member.call, message), without_pages)
+
+
+async def record_call[Result](
+    machine: Machine,
+    request: Request,
+    call: Callable[[], Awaitable[Result]],
+    as_response: Callable[[Result], object],
+) -> Result:
+    """Hold a call's result or error until its step, and note it in the request."""
+    own = machine.modules.api
     responses = (earlier.response for earlier in machine.world.requests[machine.world.forgotten :])
     acknowledged = max((response.index for response in responses if response.v3), default=0)
+
+    async def respond(response: Response) -> None:
+        await machine.wait_at("response", request=request)
+        if machine.is_caller_alive():
+            request.response = response
+            if request.verb == "get" and response.v3:
+                _check_read(machine, request, acknowledged)
+
     try:
-        result = await machine.member.call(message)
-        response = describe_response(request, decode_known(own.encode(result)))
+        result = await call()
     except own.RequestError as error:
         text = abbreviation(str(error), str(error).removeprefix("mvcc: required "))
-        response = TIMEOUT if text == api.TIMEOUT else Response("failed", text)
-    await machine.wait_at("response", request=request)
-    if machine.is_caller_alive():
-        request.response = response
-        if request.verb == "get" and response.v3:
-            _check_read(machine, request, acknowledged)
+        await respond(TIMEOUT if text == api.TIMEOUT else Response("failed", text))
+        raise
+    await respond(describe_response(request, decode_known(own.encode(as_response(result)))))
+    return result
 
 
 def granted_leases(requests: Sequence[Request]) -> dict[int, api.Grant]:
@@ -96,9 +125,8 @@ def _check_read(machine: Machine, request: Request, acknowledged: int) -> None:
 
 
 async def serve_watch(machine: Machine, request: Request) -> None:
-    """Open a stream with one watcher. Each batch of events takes a step to reach the client."""
+    """Open a stream with one watcher."""
     own = machine.modules.api
-    in_order = trio.StrictFIFOLock()
 
     async def requests() -> AsyncGenerator[object]:
         yield own.decode(request.v3)
@@ -107,18 +135,34 @@ async def serve_watch(machine: Machine, request: Request) -> None:
             yield own.Progress()
         await trio.sleep_forever()
 
-    async def send(sent: Sequence[Any]) -> None:
+    async with aclosing(requests()) as stream:
+        await record_watch(machine, request, stream)
+
+
+async def record_watch(
+    machine: Machine,
+    request: Request,
+    requests: AsyncGenerator[object],
+    forward: Callable[[list[Any]], Awaitable[None]] | None = None,
+) -> None:
+    """Let a member serve a stream. Each batch of events takes a step to reach the client."""
+    own = machine.modules.api
+    in_order = trio.StrictFIFOLock()
+
+    async def send(sent: list[Any]) -> None:
         notices: list[api.Notice] = decode_known(own.encode(sent))
         polls = [call for call in machine.activity.calls if call.qualified_name == "Watcher.poll"]
         revision = machine.member.v3.revision
         async with in_order:
-            for notice in notices:
+            for notice, own_notice in zip(notices, sent, strict=True):
                 if notice.kind in ("events", "compacted"):
                     await machine.wait_at("response", request=request, calls=polls[-1:])
                 if machine.is_caller_alive():
                     request.notices += (notice,)
                     if notice.kind == "compacted":
                         request.response = Response("failed", api.COMPACTED)
+                if forward:
+                    await forward([own_notice])
             if (
                 machine.is_caller_alive()
                 and request.notices
@@ -126,8 +170,7 @@ async def serve_watch(machine: Machine, request: Request) -> None:
             ):
                 request.position = revision
 
-    async with aclosing(requests()) as stream:
-        await machine.member.streams.serve(stream, send)
+    await machine.member.streams.serve(requests, send)
 
 
 def describe_response(request: Request, result: api.Response) -> Response:

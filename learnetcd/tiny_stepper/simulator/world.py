@@ -3,13 +3,13 @@
 Nothing happens by itself. Each coroutine causes one thing, and returns once every task waits again.
 """
 
-from collections.abc import Callable, Sequence
+from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial, wraps
 from itertools import count
 from math import ceil
 from random import Random
-from typing import Any, get_args
+from typing import TYPE_CHECKING, Any, get_args
 
 import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
@@ -19,6 +19,7 @@ from learnetcd.tiny.member import REQUEST_TIMEOUT_SECONDS, TICK_SECONDS
 from learnetcd.tiny.wal import with_checksum
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import is_answer
 from learnetcd.tiny_stepper.simulator.activity import Activity
+from learnetcd.tiny_stepper.simulator.backups import check_backup
 from learnetcd.tiny_stepper.simulator.client import (
     CANCELED,
     CONNECTION_LOST,
@@ -29,11 +30,17 @@ from learnetcd.tiny_stepper.simulator.client import (
 )
 from learnetcd.tiny_stepper.simulator.faults import Faults, Link
 from learnetcd.tiny_stepper.simulator.freezer import Freezer
+from learnetcd.tiny_stepper.simulator.jobs import CommandLine, EtcdctlJob
 from learnetcd.tiny_stepper.simulator.loading.guard import Guard, InterfaceError, LoadError
 from learnetcd.tiny_stepper.simulator.loading.modules import Modules
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
-from learnetcd.tiny_stepper.simulator.machine import Gate, GateKind, Machine, current_machine
-from learnetcd.tiny_stepper.simulator.operations import check_backup, serve_operation
+from learnetcd.tiny_stepper.simulator.machine import (
+    CLIENT_GATES,
+    Gate,
+    GateKind,
+    Machine,
+    current_machine,
+)
 from learnetcd.tiny_stepper.simulator.outside.log_handlers import hidden_process
 from learnetcd.tiny_stepper.simulator.rosters import Rosters
 from learnetcd.tiny_stepper.simulator.safety import Safety
@@ -41,6 +48,9 @@ from learnetcd.tiny_stepper.simulator.state import State
 from learnetcd.tiny_stepper.simulator.system.disk import DATA_ROOT, Disk, Node
 from learnetcd.tiny_stepper.simulator.system.hiding import hidden
 from learnetcd.tiny_stepper.simulator.v3_client import serve_call, serve_watch
+
+if TYPE_CHECKING:
+    from learnetcd.tiny_stepper.simulator.etcdctl.terminal import Terminal
 
 TICK_MS = round(1000 * TICK_SECONDS)
 ROUNDING_S = 1e-9
@@ -121,6 +131,8 @@ class World:
         self.copies: list[tuple[str, int]] | None = None
         """What is left of the current command's `copies`. A message that it omits is lost."""
         self.requests: list[Request] = []
+        self.terminals: list[Terminal] = []
+        """One for each etcdctl command so far."""
         self.forgotten = 0
         """How many requests went to a cluster that a restore has replaced."""
         self.replayed = 0
@@ -152,7 +164,7 @@ class World:
     def uses_v3(self) -> bool:
         """Whether v3's store is the one that a client has last used, or else the one with keys."""
         for request in reversed(self.requests):
-            if not request.operation:
+            if not (request.operation or request.is_follow_up):
                 return bool(request.v3)
         keyspace = self.furthest.keyspace
         has_v3_keys = bool(keyspace and keyspace.history)
@@ -166,6 +178,11 @@ class World:
         return [item for item in self.pending if isinstance(item, Packet)]
 
     @property
+    def jobs(self) -> tuple[EtcdctlJob, ...]:
+        """How far each etcdctl command has come."""
+        return tuple(terminal.job for terminal in self.terminals)
+
+    @property
     def possible(self) -> list[Packet | Gate]:
         """What is pending, and need not wait for a resume or a release."""
         return [item for item in self.pending if not self.is_blocked(item)]
@@ -176,7 +193,7 @@ class World:
             return item.is_held or self.faults.delays_messages_to(item.message.receiver)
         if item.kind == "fsync":
             return self.faults.delays_fsyncs_of(item.name)
-        return item.name in self.faults.paused
+        return item.kind not in CLIENT_GATES and item.name in self.faults.paused
 
     def overdue_request(self) -> Request | None:
         """One whose client gives up, because the member that would time it out is paused."""
@@ -409,34 +426,39 @@ class World:
 
     async def request(self, request: Request) -> None:
         """Send a member a client's request."""
-        self.requests.append(request)
-        request.sent_ms = self.now_ms
-        machine = self.machines[request.name]
+        self.register(request)
         serve_v3 = serve_watch if request.verb == "watch" else serve_call
         serve = serve_v3 if request.v3 else serve_request
-        if request.operation:
-            serve = serve_operation
-        connection = self._connections[request] = trio.CancelScope()
+        machine = self.machines[request.name]
 
         @wraps(serve)  # a task is known by its function's name
-        async def serve_until_canceled() -> None:
-            with connection:
-                if machine.is_caller_alive():  # a paused member may have crashed meanwhile
-                    await serve(machine, request)
+        async def serve_if_alive() -> None:
+            if machine.is_caller_alive():  # a paused member may have crashed meanwhile
+                await serve(machine, request)
 
-        machine.spawn(serve_until_canceled)
+        self.connect(request, serve_if_alive)
         await self._settle()
 
     async def cancel(self, request: Request, outcome: Response = CANCELED) -> None:
-        """Disconnect a client. What was about to be sent to it is lost."""
-        notices = request.notices
-        self._connections[request].cancel()
-        for gate in self.gates(request.name, "response"):
-            if gate.request is request:
-                self.pending.remove(gate)
-                gate.opened.set()
+        """Disconnect a client."""
+        self.hang_up(request, outcome)
         await self._settle()
-        request.response, request.notices = outcome, notices
+
+    async def start_etcdctl(self, line: CommandLine, name: str, client: str) -> Gate:
+        """Start a command, and return the gate of its first step. No member runs yet."""
+        from learnetcd.tiny_stepper.simulator.etcdctl.terminal import Terminal  # lazy: see there
+
+        self.terminals.append(Terminal(self, line, name, client))
+        self.nursery.start_soon(self.terminals[-1].run)
+        await self._settle()
+        gate = self.pending[0]
+        assert isinstance(gate, Gate)
+        return gate
+
+    async def interrupt(self, job: int) -> None:
+        """Press Ctrl+C in a command's terminal."""
+        self.terminals[job - 1].interrupt()
+        await self._settle()
 
     async def cut(self, links: frozenset[Link]) -> None:
         """Cut exactly these links, and lose the messages on them."""
@@ -468,6 +490,35 @@ class World:
             machine = self.machines[name]
             if machine.state.is_new and self.rosters.has_removed(name):  # it could never join
                 machine.state = replace(machine.state, has_left=True)
+
+    # What the clients call
+
+    def register(self, request: Request) -> None:
+        """Count a request as sent."""
+        self.requests.append(request)
+        request.id, request.sent_ms = len(self.requests), self.now_ms
+
+    def connect(self, request: Request, serve: Callable[[], Awaitable[None]]) -> None:
+        """Serve a request in a task of its member's process."""
+        connection = self._connections[request] = trio.CancelScope()
+
+        @wraps(serve)  # a task is known by its function's name
+        async def serve_until_canceled() -> None:
+            with connection:
+                await serve()
+
+        self.machines[request.name].spawn(serve_until_canceled)
+
+    def hang_up(self, request: Request, outcome: Response = CANCELED) -> None:
+        """Close a request's connection. What was about to be sent on it is lost."""
+        request.response = outcome
+        if request in self._connections:
+            self._connections[request].cancel()
+        for gate in self.gates(request.name, "response"):
+            if gate.request is request:
+                self.pending.remove(gate)
+                gate.is_canceled = True
+                gate.opened.set()
 
     # What the machines call
 

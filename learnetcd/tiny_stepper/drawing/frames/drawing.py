@@ -36,6 +36,7 @@ MAX_TILES = 12
 MIDWAY = 0.5
 """Where a message rests between the beat that sends it and the beat that receives it."""
 
+UPDATE = "update member"
 MEMBER_VERBS = ("roster", "publish")
 """The verbs of the entries that are about members, and not about keys."""
 
@@ -422,6 +423,8 @@ def _summarize(command: str) -> str:
             return _request_text(method.lower(), key, value, _conditions(others))
         case [_, "add", *_, [_, _]]:
             return Label("add member", verb="roster")
+        case [_, "update", *_, [_, _]]:
+            return Label(UPDATE, verb="roster")
         case [_, "remove", *_, [_]]:
             return Label(abbreviation("remove member", "removal"), verb="roster")
         case [_, "publish", *_, [_, str(label), _]]:

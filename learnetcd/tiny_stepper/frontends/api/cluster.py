@@ -8,7 +8,12 @@ from inspect import isfunction
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
-from learnetcd.errors import RequestRejectedError, UserError, unknown_name_error
+from learnetcd.errors import (
+    OutcomeUnknownError,
+    RequestRejectedError,
+    UserError,
+    unknown_name_error,
+)
 from learnetcd.events import Event, InvariantViolated
 from learnetcd.hooks import arguments, notebook
 from learnetcd.hooks.common.cluster import Filter
@@ -33,12 +38,12 @@ from learnetcd.tiny_stepper.frontends.api.settings import (
     saved_sources,
     sources_for,
 )
-from learnetcd.tiny_stepper.narration.beats.moment import Command, operate
+from learnetcd.tiny_stepper.narration.beats.moment import Command, etcdctl_command, restoring
 from learnetcd.tiny_stepper.runs.run import title_of
-from learnetcd.tiny_stepper.simulator.client import Response
+from learnetcd.tiny_stepper.simulator.backups import check_backup
+from learnetcd.tiny_stepper.simulator.client import CLIENT, Response, status_of
 from learnetcd.tiny_stepper.simulator.loading.modules import peer_url
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
-from learnetcd.tiny_stepper.simulator.operations import check_backup
 from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.util.signatures import signature
 from learnetcd.util.text import user_path
@@ -198,28 +203,35 @@ class TinyCluster(TinyNetwork):
 
     @corrects_guesses
     def etcdctl(self, line: str) -> str:
-        """Run a v2 command such as `mkdir /a`, and return its output or raise `RequestError`.
+        """Run a command such as `mkdir /a`, and return its output or raise `RequestError`.
 
+        One that would wait for Ctrl+C, such as `lock db`, returns its output so far, and goes on.
         It needs whole members.
         """
-        from learnetcd.tiny_stepper.runs.prompt.commands import parse_one  # lazy: see there
+        from learnetcd.tiny_stepper.runs.prompt import actions, commands  # lazy: see there
 
-        command, _ = parse_one(arguments.text("A command", line), prefers_v2=True)
-        if not (self._run.sources.is_whole and isinstance(command, Command)):
-            raise UserError(
-                "etcdctl() takes v2's commands, on a TinyCluster(layers=True). "
-                "For v3, use methods such as put()."
-            )
-        if command.verb == "watch":
-            raise UserError("`watch` would wait forever. Use cluster.watch(key).")
-        request = self._send(command, wait=True)
-        self._settle(lambda: request.done, f"`{request.command}` got no response")
-        response = request._latest.response
-        if request.status == "unknown" and request.error:
-            raise request.error
-        if response.has_failed:
-            raise RequestRejectedError(response.output)
-        return Output(response.output)
+        if not self._run.sources.is_whole:
+            raise UserError("etcdctl() needs whole members. Use TinyCluster(layers=True).")
+        text, moment = arguments.text("A command", line), self._run.moment
+        state = moment.states.get(moment.leader)
+        parsed = commands.parse_one(text, prefers_v2=not moment.uses_v3, state=state)
+        self._forbid_hook()
+        name = "" if actions.is_restore(parsed) else self._choose_member().name
+        for command in actions.commands_for(parsed, name, CLIENT, self._run.moment):
+            self._perform(command)
+        return self._output_of(len(moment.jobs), text) if command.line else Output("")
+
+    def _output_of(self, position: int, line: str) -> Output:
+        failure = f"`{line}` got no response"
+        self._settle(lambda: not self._run.moment.is_serving(position), failure)
+        job = self._run.moment.jobs[position]
+        output = job.output.rstrip("\n")
+        if not job.exit_code:
+            return Output(output)
+        for sent in self._run.moment.requests:
+            if sent.job == job.number and status_of(sent) == "unknown":
+                raise OutcomeUnknownError(f"The outcome of `{line}` is unknown. {output}")
+        raise RequestRejectedError(output)
 
     def client(
         self, name: str, member: TinyMember | str | None = None, latency_ms: arguments.Duration = 1
@@ -304,7 +316,7 @@ class TinyCluster(TinyNetwork):
         All members must be up. It needs whole members.
         """
         name = f"S{len(self.members) + 1}"
-        self._operate("member add", name, peer_url(name))
+        self._operate("member", "add", name, peer_url(name))
         if start:
             self[name].restart()
         return self[name]
@@ -315,25 +327,20 @@ class TinyCluster(TinyNetwork):
         removed = self[member]
         if removed.name not in newest_roster(self._run.moment.states):
             raise RequestRejectedError(f"{removed} does not belong to the cluster.")
-        self._operate("member remove", removed.name, removed.name)
+        self._operate("member", "remove", removed.name, subject=removed.name)
         if not removed.crashed:
             removed.crash()
 
     def backup(self) -> str:
         """Return a backup with all acknowledged writes, for `restore`. It needs whole members."""
-        return self._operate("backup").value or ""
+        return self._operate("backup", "--backup-dir=backup").value or ""
 
     def restore(self, backup: str) -> None:
         """Stop all members, and start them as a new cluster that has only a backup's keys."""
         self._require_layers()
         check_backup(arguments.text("A backup", backup))
-        names = newest_roster(self._run.moment.states)
-        for member in self:
-            if not member.crashed:
-                member.crash()
-        self._perform(Command("restore", value=backup, groups=(names,)))
-        for name in names:
-            self[name].restart()
+        for command in restoring(backup, self._run.moment):
+            self._perform(command)
 
     @corrects_guesses
     def why(self, subject: TinyMember | str | TinyRequest) -> WhyResult:
@@ -379,9 +386,9 @@ class TinyCluster(TinyNetwork):
             print(self._run.moment.note, file=sys.stderr)
         self._report_failures()
 
-    def _operate(self, operation: str, key: str = "", value: str | None = None) -> Response:
+    def _operate(self, *words: str, subject: str = "") -> Response:
         self._require_layers()
-        request = self._send(operate(operation, "", key, value), wait=True)
+        request = self._send(etcdctl_command(*words, subject=subject), wait=True)
         request._outcome(wait=True)  # raises if it fails
         return request._latest.response
 

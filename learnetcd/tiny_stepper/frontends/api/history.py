@@ -57,8 +57,8 @@ def is_linearizable(moments: Sequence[Moment], key: str | None) -> bool:
     requests = moments[-1].requests
     if any("ttl" in one.options and status_of(one) != "rejected" for one in requests):
         raise UserError("Cannot check a run with ttl=, which the checker does not model.")
-    if any(one.words for one in requests):
-        raise UserError("Cannot check a run with etcdctl(), whose tree the checker does not model.")
+    if any(one.job and not one.operation for one in requests):
+        raise UserError("Cannot check a run with etcdctl(), which the checker does not model.")
     if key is not None and not any(_involves(request, key) for request in requests):
         raise UserError(f"There is no history for the key {key!r}. It has had no request.")
     # The two stores share no keys, so each has a history of its own.

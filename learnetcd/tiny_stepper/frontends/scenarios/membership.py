@@ -8,7 +8,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.driver import (
     Script,
     require,
 )
-from learnetcd.tiny_stepper.narration.beats.moment import Command, operate
+from learnetcd.tiny_stepper.narration.beats.moment import Command, etcdctl_command
 from learnetcd.tiny_stepper.simulator.client import Request, Response
 from learnetcd.tiny_stepper.simulator.loading.modules import peer_url
 
@@ -24,8 +24,9 @@ def join(driver: Driver) -> Script:
     yield Command("restart", "S4")
     yield from driver.wait(lambda: driver.moment.states["S4"].store, "S4 has not caught up")
     yield from driver.settle()
-    listing = yield from _succeed(driver, operate("member list", leader))
-    require("name=S4" in listing.output, "S4 is running, but `member list` does not name it.")
+    yield from _succeed(driver, etcdctl_command("member", "list", name=leader))
+    listing = driver.moment.jobs[-1].output
+    require("name=S4" in listing, "S4 is running, but `member list` does not name it.")
     first, second = driver.followers
     yield from driver.crash(first, second)
     write = yield from driver.send("put", "x", "2", at=leader)
@@ -40,7 +41,7 @@ def removed_leader(driver: Driver) -> Script:
     """A leader commits its own removal, and steps down. It stops once a peer knows of that."""
     yield from driver.elect()
     old = driver.moment.leader
-    removal = yield from _send(driver, operate("member remove", old, old, old))
+    removal = yield from _send(driver, _removal(old, old))
     yield from driver.wait(
         lambda: old not in driver.moment.states[old].roster or driver.response(removal).text
     )
@@ -56,7 +57,7 @@ def missed_removal(driver: Driver) -> Script:
     yield from driver.elect()
     leader, old = driver.moment.leader, driver.followers[0]
     yield from driver.crash(old)
-    yield from _succeed(driver, operate("member remove", leader, old, old))
+    yield from _succeed(driver, _removal(old, leader))
     yield Command("restart", old)
     yield from driver.time_out(old)
     yield from driver.keep_leader(ELECTION_MS // 5, f"to {old}, which has been removed")
@@ -80,7 +81,7 @@ def removal_crash(driver: Driver) -> Script:
     yield from driver.elect()
     leader = driver.moment.leader
     (other,) = driver.moment.states.keys() - {leader}
-    yield from _succeed(driver, operate("member remove", leader, other, other))
+    yield from _succeed(driver, _removal(other, leader))
     yield from driver.crash(other, leader)
     yield Command("restart", leader)
     problem = f"{leader} waits for the vote of {other}, which has been removed"
@@ -92,7 +93,8 @@ def restore(driver: Driver) -> Script:
     """A backup undoes a mistake. A member that keeps its old disk cannot bring the mistake back."""
     yield from driver.put("x", "1")
     # The follower has yet to learn that x=1 is committed.
-    backup = yield from _succeed(driver, operate("backup", driver.followers[0]))
+    command = etcdctl_command("backup", "--backup-dir=saved", name=driver.followers[0])
+    backup = yield from _succeed(driver, command)
     yield from driver.put("x", "oops")
     yield from driver.settle()
     yield from driver.crash("S1", "S2", "S3")
@@ -108,7 +110,11 @@ def restore(driver: Driver) -> Script:
 
 
 def _addition(name: str, member: str) -> Command:
-    return operate("member add", member, name, peer_url(name))
+    return etcdctl_command("member", "add", name, peer_url(name), name=member)
+
+
+def _removal(name: str, member: str) -> Command:
+    return etcdctl_command("member", "remove", name, name=member)
 
 
 def _send(driver: Driver, command: Command) -> Generator[Command, None, Request]:

@@ -1,12 +1,9 @@
 """The scenarios of `v2/tree.py` and `keys.py`, and of the modules that they use."""
 
-from collections.abc import Generator
-from dataclasses import replace
 from http import HTTPStatus
 
 from learnetcd.tiny_stepper.frontends.scenarios.driver import NO_LEADER, Driver, Script, require
-from learnetcd.tiny_stepper.narration.beats.moment import Command
-from learnetcd.tiny_stepper.simulator.client import Request
+from learnetcd.tiny_stepper.narration.beats.moment import Command, etcdctl_command
 
 TTL_S = 4
 EXPIRY_MS = 1500
@@ -83,17 +80,14 @@ def changed_deadlines(driver: Driver) -> Script:
 
 
 def _expect(driver: Driver, line: str, expected: str) -> Script:
-    output = driver.response((yield from _type(driver, line))).output
+    yield from _type(driver, line)
+    output = driver.moment.jobs[-1].output.rstrip()
     is_start = expected.endswith("…") and output.startswith(expected.removesuffix("…"))
     found, wanted = (text.replace("\n", ", ") for text in (output, expected))
     require(is_start or output == expected, f"`{line}` printed “{found}”, not “{wanted}”.")
 
 
-def _type(driver: Driver, line: str) -> Generator[Command, None, Request]:
-    from learnetcd.tiny_stepper.runs.prompt.tree import parse_key_command  # lazy: see `etcdctl`
-
+def _type(driver: Driver, line: str) -> Script:
     yield from driver.wait(lambda: driver.moment.leader, NO_LEADER)
-    yield replace(parse_key_command(line.split()), name=driver.moment.leader)
-    request = driver.moment.requests[-1]
-    yield from driver.serve(request)
-    return request
+    yield etcdctl_command(*line.split(), name=driver.moment.leader)
+    yield from driver.serve(driver.moment.requests[-1])

@@ -10,6 +10,7 @@ from learnetcd.tiny_stepper.drawing.frames.v3_clients import Cursor, Exchange, R
 from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace, version_of
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import expired_in
 from learnetcd.tiny_stepper.narration.beats.moment import Moment
+from learnetcd.tiny_stepper.narration.captions.output import last_lines, output_since
 from learnetcd.tiny_stepper.simulator.client import CLIENT, Request
 from learnetcd.tiny_stepper.simulator.state import State
 from learnetcd.tiny_stepper.simulator.v3_client import PROGRESS_AFTER_MS
@@ -71,12 +72,13 @@ def with_data(
         aside = INVITATION
     if moments[-1].requests and not moments[-1].uses_v3:
         aside = ONLY_V3
-    return replace(beat, aside=aside)
+    output = last_lines(output_since(earlier[-1].jobs, moments[-1].jobs))
+    return replace(beat, aside=output or aside)
 
 
 def _note_on(request: Request, now: Moment) -> str:
     """What a story's new request does not show by itself."""
-    if request.client in (CLIENT, READER):
+    if request.job or request.client in (CLIENT, READER):
         return ""
     if isinstance(request.message, api.Grant):
         return OWN_LEASE

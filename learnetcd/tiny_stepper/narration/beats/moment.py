@@ -9,8 +9,9 @@ from learnetcd.events import Event
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.narration.beats.details import Details
 from learnetcd.tiny_stepper.narration.captions.words import Statement
-from learnetcd.tiny_stepper.simulator.client import CLIENT, Request, RequestVerb, Response
+from learnetcd.tiny_stepper.simulator.client import CLIENT, Request, Response
 from learnetcd.tiny_stepper.simulator.faults import Faults, Link, both_ways
+from learnetcd.tiny_stepper.simulator.jobs import CommandLine, EtcdctlJob
 from learnetcd.tiny_stepper.simulator.loading.guard import Failure
 from learnetcd.tiny_stepper.simulator.state import State, newest_roster
 from learnetcd.util.fast_dataclass import fast_dataclass
@@ -21,7 +22,7 @@ from learnetcd.view_model.code.task_outline import TaskOutline
 from learnetcd.view_model.run import Verb
 
 ProgramVerb = Literal[
-    "next", "delete", "watch", "duplicate", "restore", "release", "fail_disk", "timers"
+    "next", "delete", "watch", "duplicate", "restore", "etcdctl", "release", "fail_disk", "timers"
 ]
 """The verbs that are no view's action."""
 
@@ -36,6 +37,8 @@ class Command:
     """The ID that the stage has for it."""
     request: int = 0
     """The ID of the request to cancel."""
+    job: int = 0
+    """The number of the etcdctl command to interrupt."""
     key: str = ""
     value: str | None = None
     is_local: bool = False
@@ -52,9 +55,8 @@ class Command:
     """The time beyond which "next" must not run."""
     options: Mapping[str, str] = field(default_factory=dict)
     """A request's further parameters, such as `prevValue`."""
-    is_in_order: bool = False
-    words: tuple[str, ...] = ()
-    """The v2 command of etcdctl that sends the request, and prints its response."""
+    line: CommandLine | None = None
+    """What etcdctl is to run."""
     delayed_links: frozenset[tuple[str, str]] = frozenset()
     """The senders and receivers whose messages "next" leaves in flight."""
     prefers_gate: bool = False
@@ -65,33 +67,26 @@ class Command:
     """For each message that the step sends: its receiver, and how often it will arrive."""
     v3: str = ""
     """A v3 request as JSON. The verb then only says whether it writes, reads or watches."""
-    operation: str = ""
-    """An operator's request, such as `member add`. See `operate`."""
 
     def as_request(self, id_: int) -> Request:
         """The client's request that this command sends."""
         verb = self.verb
         assert verb in ("put", "get", "delete", "watch")
         request = Request(id_, self.name, verb, self.key, self.value, self.is_local, self.options)
-        request = replace(request, is_in_order=self.is_in_order, words=self.words)
-        return replace(request, client=self.client, v3=self.v3, operation=self.operation)
+        return replace(request, client=self.client, v3=self.v3)
 
 
-OPERATIONS: dict[str, RequestVerb] = {
-    "member list": "get",
-    "member add": "put",
-    "member remove": "delete",
-    "cluster-health": "get",
-    "backup": "get",
-}
+def etcdctl_command(*words: str, name: str = "", subject: str = "") -> Command:
+    """The command that runs v2's etcdctl at a member."""
+    return Command("etcdctl", name, line=CommandLine(words, subject=subject))
 
 
-def operate(operation: str, name: str = "", key: str = "", value: str | None = None) -> Command:
-    """The command that sends a member an operator's request.
-
-    `member add` takes a name and a URL. `member remove` takes an ID, or a machine as its `value`.
-    """
-    return Command(OPERATIONS[operation], name, key=key, value=value, operation=operation)
+def restoring(backup: str, moment: Moment) -> list[Command]:
+    """The commands that stop all members, and start them as a new cluster from a backup."""
+    names = newest_roster(moment.states)
+    crashes = [Command("crash", name) for name, state in moment.states.items() if state.is_up]
+    restarts = [Command("restart", name) for name in names]
+    return [*crashes, Command("restore", value=backup, groups=(names,)), *restarts]
 
 
 def cutting(cuts: frozenset[Link], name: str = "") -> Command:
@@ -146,6 +141,8 @@ class Moment:
     outline: TaskOutline | None
     requests: tuple[Request, ...] = ()
     """Each request so far. One that still waits is a copy, because it will change."""
+    jobs: tuple[EtcdctlJob, ...] = ()
+    """Each etcdctl command so far."""
     syncing: frozenset[str] = frozenset()
     """The members that wait for an fsync."""
     blocked: frozenset[str] = frozenset()
@@ -175,6 +172,10 @@ class Moment:
     def responses(self) -> list[Response]:
         """One for each request so far."""
         return [request.response for request in self.requests]
+
+    def is_serving(self, position: int) -> bool:
+        """Whether one of `jobs` has yet to end or to wait, or a watcher is about to be notified."""
+        return self.jobs[position].is_busy or self.next_gate == "response"
 
     def state_of(self, name: str) -> State:
         """A member's state, even if it is added only later."""

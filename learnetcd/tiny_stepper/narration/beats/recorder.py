@@ -32,7 +32,7 @@ from learnetcd.tiny_stepper.narration.captions.steps import (
     describe,
     subjects_of,
 )
-from learnetcd.tiny_stepper.narration.captions.tree import output_in, with_tree
+from learnetcd.tiny_stepper.narration.captions.tree import with_tree
 from learnetcd.tiny_stepper.narration.captions.v3 import v3_citation, with_v3
 from learnetcd.tiny_stepper.narration.captions.words import Words, kind_of, members
 from learnetcd.tiny_stepper.narration.code_view.code import StepCode, code_of, edited_code_of
@@ -143,6 +143,7 @@ class Recorder(Stepper):
                 replace(request) if request.response.state == "waiting" else request
                 for request in world.requests
             ),
+            jobs=world.jobs,
             next_message=self._id(upcoming) if isinstance(upcoming, Packet) else "",
             next_gate=upcoming.kind if isinstance(upcoming, Gate) else "",
             wire={self._id(packet): (packet.message, packet.data) for packet in world.packets},
@@ -209,7 +210,16 @@ class Recorder(Stepper):
             case "timers":
                 step = Step("action", action="timers", subject=" ".join(dict(command.timeouts_ms)))
                 return await self.take(step, partial(world.set_timers, command.timeouts_ms))
+            case "etcdctl":
+                assert command.line
+                return await self.advance(
+                    await world.start_etcdctl(command.line, name, command.client)
+                )
             case "cancel":
+                if number := command.job or world.requests[command.request - 1].job:
+                    job = world.jobs[number - 1]
+                    step = Step("action", job.name, job=job, action="cancel")
+                    return await self.take(step, partial(world.interrupt, number))
                 request = world.requests[command.request - 1]
                 step = Step("action", request.name, request=request, action="cancel")
                 return await self.take(step, partial(world.cancel, request))
@@ -398,7 +408,6 @@ class Recorder(Stepper):
             subjects=tuple(dict.fromkeys(subjects_of(step, caption))),
             topic=words.topic or beat.kind,
             differences=differences,
-            aside=output_in(step) or beat.aside,
         )
         beat = with_losses(beat)
         if frame.follows_requests:

@@ -13,7 +13,7 @@ from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.activity import Activity
 from learnetcd.tiny_stepper.simulator.client import CANCELED, CONNECTION_LOST, NO_RESPONSE, Request
 from learnetcd.tiny_stepper.simulator.loading.sources import IDS
-from learnetcd.tiny_stepper.simulator.machine import Gate
+from learnetcd.tiny_stepper.simulator.machine import CLIENT_GATES, Gate
 from learnetcd.tiny_stepper.simulator.state import State, changes_after
 from learnetcd.tiny_stepper.simulator.system.disk import has_new_contents, risk_of
 from learnetcd.tiny_stepper.simulator.world import Packet, World
@@ -30,14 +30,14 @@ class Stepper:
 
     async def advance(self, item: Packet | Gate) -> Step:
         """Deliver a packet, or open a gate."""
-        if isinstance(item, Gate):
-            if item.kind == "fsync" and self.world.faults.disk_of(item.name) == "torn":
-                return await self.take(
-                    Step("crash", item.name), partial(self.world.crash, item.name)
-                )
-            step = Step(item.kind, item.name, item.packet, item, item.request)
-        else:
+        if isinstance(item, Packet):
             step = Step("message", item.message.receiver, packet=item)
+        elif item.kind == "fsync" and self.world.faults.disk_of(item.name) == "torn":
+            return await self.take(Step("crash", item.name), partial(self.world.crash, item.name))
+        elif item.kind == "exit":
+            step = Step("action", item.name, gate=item, job=self.world.jobs[item.job - 1])
+        else:
+            step = Step(item.kind, item.name, item.packet, item, item.request)
         return await self.take(step, partial(self.world.advance, item))
 
     async def take(self, step: Step, cause: Callable[[], Awaitable[object]] | None = None) -> Step:
@@ -75,9 +75,8 @@ class Stepper:
             for name, machine in world.machines.items()
             if has_new_contents(files[name], machine.files)
         }
-        step.gates = [
-            gate for gate in world.pending if isinstance(gate, Gate) and gate not in pending
-        ]
+        reached = (gate for gate in world.pending if isinstance(gate, Gate) and gate not in pending)
+        step.gates = [gate for gate in reached if gate.kind not in CLIENT_GATES]
         step.after = world.states
         step.store_changes = dict(self._batched_changes(step))
         step.violations = world.safety.violations[earlier_violations:]

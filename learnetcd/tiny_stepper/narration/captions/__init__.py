@@ -4,5 +4,5 @@ The sentences that the full edition has too are in `learnetcd.view_model.wording
 
 Modules, in reading order: `words`, `changes`, `statements`, `arrivals`, `inputs`, `clients`,
 `faults`, `steps`, `reasons`, `turns`; and for a whole member, `tree`, `membership`, `responses`,
-`questions`, `v3`.
+`questions`, `v3`, `output`.
 """

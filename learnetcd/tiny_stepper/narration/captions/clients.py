@@ -4,6 +4,7 @@ from learnetcd.tiny_stepper.narration.captions.changes import clauses, joined
 from learnetcd.tiny_stepper.narration.captions.words import Words, first_that_fits, members, short
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import TIMEOUT, Request
+from learnetcd.tiny_stepper.simulator.jobs import EtcdctlJob
 from learnetcd.view_model import wording
 from learnetcd.view_model.model.sentence import READER, Actor, Noun, Sentence, compose
 
@@ -80,6 +81,15 @@ def describe_response(request: Request) -> Words:
     return Words(
         _say(template, request, "the client", response=short(response.text) or "empty"), why
     )
+
+
+def describe_ending(job: EtcdctlJob, *, is_interrupted: bool) -> Words:
+    """An etcdctl command ends, but not because of a response."""
+    title = short(job.title)
+    if is_interrupted:
+        rule = "etcdctl disconnects, and revokes any lease that it has been granted for itself."
+        return Words(compose("Ctrl+C interrupts {0}.", title), rule, "Ctrl+C")
+    return Words(compose("The command {0} ends.", title), "It sends no further request.")
 
 
 def _say(template: str, request: Request, client: str, **values: str) -> str:

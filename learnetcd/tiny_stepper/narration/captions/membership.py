@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from typing import NamedTuple
 
 from learnetcd.tiny.raft import CHANGE
+from learnetcd.tiny_stepper.drawing.frames.drawing import UPDATE, command_text
 from learnetcd.tiny_stepper.narration.captions.clients import describe_request, describe_response
 from learnetcd.tiny_stepper.narration.captions.steps import with_earlier_arrival, with_lost_sends
 from learnetcd.tiny_stepper.narration.captions.words import (
@@ -42,12 +43,17 @@ REMOVED_RULE = (
     "A removed member may have missed its removal, so its peers answer any message with the news. "
     "It stops only on their word, which shows that they no longer need its vote."
 )
+BACKUP_RULE = "A member waits up to a second to catch up, and then copies its store."
 OPERATIONS = {
     "member list": ("handle", "A member lists its own roster, which may be behind."),
     "member add": ("add", "A member first catches up with the log, and checks that all are up."),
     "member remove": ("remove", "A majority of the remaining members must be up."),
+    "member update": ("update", "A member keeps its ID and its disk, so the quorum is the same."),
+    "endpoint status": ("", "etcdctl asks each endpoint for its own view, which may be behind."),
+    "lease list": ("", "A member lists the leases in its own store, which may be behind."),
+    "snapshot save": ("take", BACKUP_RULE),
     "cluster-health": ("handle", "etcdctl asks each member in turn for a quorum read."),
-    "backup": ("take", "A member waits up to a second to catch up, and then copies its store."),
+    "backup": ("take", BACKUP_RULE),
 }
 """The function that begins each operation, and its rule."""
 
@@ -91,11 +97,11 @@ def explain(step: Step) -> Explanation | None:
 
 
 def _operation(step: Step, request: Request) -> Explanation:
-    function, rule = OPERATIONS[request.operation]
+    function, rule = OPERATIONS.get(request.operation, ("", "The member responds by itself."))
     if step.cause == "request":
         words = describe_request(step, request)._replace(rule=rule, facts=())
-        file = BACKUP if request.operation == "backup" else MEMBERS
-        return Explanation(words, file, Landmark(function))
+        file = BACKUP if function == "take" else MEMBERS
+        return Explanation(words, file, Landmark(function) if function else None)
     words = describe_response(request)
     if request.response.state != "unknown":
         words = words._replace(rule="")
@@ -154,6 +160,8 @@ def _refused_change(step: Step) -> Explanation | None:
     """A leader has not appended a change, or a member has applied one that its roster refuses."""
     who = members(step.name)
     applied = [entry for entry in step.applied if entry.command.startswith(CHANGE)]
+    if len(applied) == 1 and command_text(applied[0].command) == UPDATE:
+        return None  # it changes a URL, which no state shows
     if len(applied) == 1 and not writes_among(step.applied):  # two might cancel out
         template = "{who} {who:apply} {entry}, but the roster refuses it, and stays as it is."
         statement = Statement("membership", template, {}, entries=applied)

@@ -26,7 +26,8 @@ def describe_response(
 ) -> Words | None:
     """Say what a response means, if there is more to say than that it has been sent."""
     message, response = request.message, request.response.v3
-    if isinstance(message, api.Watch):
+    is_refused = request.response.state == "failed" and request.response.text != api.COMPACTED
+    if isinstance(message, api.Watch) and not is_refused:
         return _notification(request, message)
     whose = _possessive(request)
     what = short(request.label.without_options)

@@ -3,7 +3,11 @@
 from textwrap import shorten
 
 from learnetcd.tiny_stepper.narration.captions.changes import joined, other_changes
-from learnetcd.tiny_stepper.narration.captions.clients import describe_request, describe_response
+from learnetcd.tiny_stepper.narration.captions.clients import (
+    describe_ending,
+    describe_request,
+    describe_response,
+)
 from learnetcd.tiny_stepper.narration.captions.faults import describe_action
 from learnetcd.tiny_stepper.narration.captions.inputs import describe_input
 from learnetcd.tiny_stepper.narration.captions.words import (
@@ -100,6 +104,8 @@ def describe(step: Step, frame: Frame) -> Words:
             lost = message_noun(step.packet)
             caption = compose(wording.LOST, sender=sender, message=lost, receivers=members(name))
             return Words(caption, "Nobody is notified. Raft must recover by sending again.")
+        case "action" if step.job:
+            return describe_ending(step.job, is_interrupted=step.gate is None)
         case "action":
             return with_lost_sends(describe_action(step, frame), step)
         case "partition":

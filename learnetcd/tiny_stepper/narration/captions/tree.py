@@ -1,7 +1,6 @@
 """The words for what only the tree does. They follow from the states around a step."""
 
 from collections.abc import Collection
-from textwrap import indent
 
 from learnetcd.tiny_stepper.drawing.frames.drawing import command_text, is_sync
 from learnetcd.tiny_stepper.drawing.frames.tree_labels import CATCH_UP, path_label
@@ -16,11 +15,9 @@ from learnetcd.tiny_stepper.narration.captions.words import (
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import Request
 from learnetcd.tiny_stepper.simulator.world import World
-from learnetcd.util.text import count, printable_lines
+from learnetcd.util.text import count
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.sentence import compose
-
-MAX_OUTPUT_LINES = 9
 
 SYNC_RULE = (
     "No member deletes a key by its own clock. The leader puts its time into the log, as a sync, "
@@ -50,29 +47,6 @@ ERROR_RULES = {
 """The rule that a request has broken, by etcd's error code."""
 NOT_A_FILE = 102
 SETDIR_RULE = "`setdir` can replace a key, but not a directory. `updatedir` changes one's TTL."
-
-
-def output_in(step: Step) -> str:
-    """What etcdctl has printed by the end of a step in which it gets a response."""
-    if step.cause != "response" or step.request is None:
-        return ""
-    return last_lines(with_source(step.request.response.output, step.request))
-
-
-def with_source(output: str, request: Request) -> str:
-    """Mark a watcher's lines, which a shell would show in another terminal."""
-    if request.verb != "watch":
-        return output
-    return indent(output, f"{short(request.label.without_options)}: ")
-
-
-def last_lines(output: str) -> str:
-    """As much of etcdctl's output as fits below a caption."""
-    lines = printable_lines(output).split("\n")
-    if len(lines) > MAX_OUTPUT_LINES:
-        hidden = len(lines) - MAX_OUTPUT_LINES + 1
-        lines[:hidden] = [f"… {hidden} earlier lines"]
-    return "\n".join(lines)
 
 
 def with_tree(words: Words, step: Step, world: World) -> Words:
@@ -105,7 +79,7 @@ def with_tree(words: Words, step: Step, world: World) -> Words:
 def _of_error(words: Words, request: Request) -> Words:
     code = request.response.error_code
     rule = ERROR_RULES.get(code, words.rule)
-    if code == NOT_A_FILE and request.words[:1] == ("setdir",):
+    if code == NOT_A_FILE and request.typed_verb == "setdir":
         rule = SETDIR_RULE
     elif code in ERROR_RULES and request.is_local:  # its own rule says that it may be stale
         rule = f"{rule} {words.rule}".strip()

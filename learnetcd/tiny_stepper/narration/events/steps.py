@@ -90,9 +90,9 @@ def _expiries(step: Step) -> Iterator[Event]:
 
 def _ends_of_requests(step: Step) -> Iterator[Event]:
     notifies = "{member} notifies {request.command}."
-    if step.cause == "response" and step.request and step.request.notices:
-        place = at(step.name, V3_MEMBER, notifies)
-        yield events.WatchNotified(*place, request(step.request.id))
+    watch = step.request if step.cause == "response" else None
+    if watch and watch.notices and watch.response.text in ("", api.COMPACTED):
+        yield events.WatchNotified(*at(step.name, V3_MEMBER, notifies), request(watch.id))
     for done in step.finished:
         if isinstance(done.message, api.Txn) and skips_log(done.message):
             # lazy: most runs have no transaction

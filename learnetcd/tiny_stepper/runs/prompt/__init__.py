@@ -1,5 +1,4 @@
-"""What the user can type after `$`, in etcdctl's syntax.
+"""What the user can type after `$`. It then runs in `simulator/etcdctl/`.
 
-Modules, in reading order: `shell`, `commands` (v3's, and the choice among all), `tree` (v2's),
-`membership`, `examples`.
+Modules, in reading order: `transactions`, `commands`, `actions`, `examples`.
 """

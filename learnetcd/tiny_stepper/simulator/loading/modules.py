@@ -209,6 +209,11 @@ class Modules:
             return partial(self._routes.handle_peer, member, None)
         return partial(self.server.handle_peer, member)
 
+    def v3_program(self) -> tuple[ModuleType, type, type, ModuleType, ModuleType]:
+        """What `learnetcd.tiny_grpc` needs, as `__main__.py` passes it."""
+        members, backup = self._module("cluster.members"), self._module("cluster.backup")
+        return self.api, self._module("v3.order").Query, self.store.EtcdError, members, backup
+
     def new_state(self) -> Any:  # noqa: ANN401 (a copy's class)
         """Construct a whole member's state machine."""
         return self._module("state").State()

@@ -136,7 +136,7 @@ def status(call: Call) -> None:
     if is_tiny_backup(path):
         from learnetcd.tiny_grpc import files  # only now, because it loads trio
 
-        _show_status(call, *files.summarize(Path(path)), version="")
+        show_status(call, *files.summarize(Path(path)), version="")
         return
     with open_database(path) as file:
         reader = check_structure(file)
@@ -149,12 +149,13 @@ def status(call: Call) -> None:
         version = storage_version(reader)
         if not has_checksum(file):
             print_error(f"Warning: {path} has no checksum, so only its structure was checked.\n")
-    _show_status(call, checksum, last_revision, keys, size, version=version)
+    show_status(call, checksum, last_revision, keys, size, version=version)
 
 
-def _show_status(
+def show_status(
     call: Call, checksum: int, last_revision: int, keys: int, size: int, *, version: str
 ) -> None:
+    """Print a snapshot's figures."""
     row = [f"{checksum:x}", str(last_revision), str(keys), format_size(size)]
     json = {"hash": checksum, "revision": last_revision, "totalKey": keys, "totalSize": size}
     fields = [("Hash", checksum), ("Revision", last_revision), ("Keys", keys), ("Size", size)]

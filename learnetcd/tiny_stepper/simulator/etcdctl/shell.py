@@ -8,7 +8,7 @@ Left out, and refused by name: pipes, redirections, jobs, loops and `$(...)`.
 
 import re
 import shlex
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 
 from learnetcd.errors import UserError
 from learnetcd.util.shell import pasted
@@ -34,12 +34,16 @@ def not_at_this_prompt(feature: str) -> UserError:
 class Shell:
     """One input, which may have many lines. Its variables end with it."""
 
-    def __init__(self, text: str) -> None:
+    def __init__(self, text: str, environment: Mapping[str, str] | None = None) -> None:
+        """With an environment, it runs a script, in which a variable that is not set is empty."""
         self.lines = iter(pasted.without_txn_headings(text).split("\n"))
         """The unread lines, from which `txn` takes its parts."""
         self.line = ""
         self.notes: list[str] = []
-        self.variables: dict[str, str] = {}
+        self.operator = ""
+        """What precedes the latest command, such as `&&`."""
+        self.variables = dict(environment or {})
+        self._is_script = environment is not None
         self.unset: list[str] = []
         """An unset variable stays as `${NAME}`, which is harmless in a flag without effect."""
 
@@ -55,7 +59,7 @@ class Shell:
                 continue
             self.notes += pasted.typography_notes(self.line)
             for statement in self._parse_line():
-                for command in _simple_commands(statement):
+                for self.operator, command in _simple_commands(statement):
                     yield from self._run(command)
 
     def check_set(self, words: list[str]) -> None:
@@ -107,14 +111,13 @@ class Shell:
             return part.text
         if part.kind != "variable":
             raise not_at_this_prompt("`$(...)`")
-        if part.text in self.variables:
-            return self.variables[part.text]
+        if part.text in self.variables or self._is_script:
+            return self.variables.get(part.text, "")
         self.unset.append(f"${{{part.text}}}")
         return self.unset[-1]
 
 
-def _simple_commands(statement: Statement) -> Iterator[Command]:
-    """`&&` means the same as `;`, because nothing is sent after a request has failed."""
+def _simple_commands(statement: Statement) -> Iterator[tuple[str, Command]]:
     for pipeline in statement.pipelines:
         command, *piped = pipeline.commands
         features = {
@@ -128,4 +131,4 @@ def _simple_commands(statement: Statement) -> Iterator[Command]:
         for feature, is_used in features.items():
             if is_used:
                 raise not_at_this_prompt(feature)
-        yield command
+        yield pipeline.operator, command
