@@ -89,8 +89,11 @@ def test_a_paused_leader_is_replaced_and_resumes_as_it_was(cluster):
 
 
 def test_a_request_waits_for_a_paused_member(cluster):
-    cluster["S1"].pause()
-    assert "S1 is paused" in str(cluster.why(cluster["S1"].put("x", "1", wait=False)))
+    for member in cluster:
+        member.pause()
+    request = cluster["S1"].put("x", "1", wait=False)
+    assert "S1 is paused" in str(cluster.why(request))
+    assert (request.wait().status, request.latency_ms) == ("unknown", 5000)
 
 
 def test_a_follower_that_cannot_reply_still_follows(cluster):

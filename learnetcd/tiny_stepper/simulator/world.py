@@ -361,6 +361,8 @@ class World:
 
     async def tick(self, limit_ms: int = TICK_MS) -> None:
         """Let time pass until a task wakes up, but no longer than a limit."""
+        if self.faults.paused:  # no task may be left to wake up when a client gives up
+            limit_ms = min(limit_ms, self.tick_ms)
         passed_ms = time_to_wakeup_ms(limit_ms)
         self.now_ms += passed_ms
         self._clock.jump(passed_ms / 1000 + ROUNDING_S)
