@@ -203,3 +203,13 @@ def test_an_added_member_counts_toward_a_read_under_its_name():
     tiny.run(seconds=0.2)
     assert not read.done
     assert tiny._run.moment.states[leader.name].read_round.answered == {added.name}
+
+
+def test_the_second_round_of_timetolive_is_a_read():
+    run = cluster(size=2)
+    start = len(run.moments)
+    run.etcdctl("S1", "lease timetolive 5 --keys")
+    moments = [*run.moments[start:], *settle(run, Command("next"))]
+    rounds = [one for moment in moments if (one := moment.states["S1"].read_round)]
+    kinds = {one.question: (one.has_renewals, one.has_reads) for one in rounds}
+    assert [*kinds.values()] == [(True, False), (False, True)]

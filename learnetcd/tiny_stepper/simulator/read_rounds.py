@@ -105,7 +105,10 @@ class Rounds:
         next_round = self._member.reads.next_round
         is_next_wanted = next_round.statistics().tasks_waiting > 0
         if next_round is not self._next_round:
-            reads = (one for one in self._unanswered() if is_read(one.message) and not one.is_local)
+            unanswered = self._unanswered()
+            reads = [one for one in unanswered if is_read(one.message) and not one.is_local]
+            if not renewals:  # after the clocks, `time_to_live` reads the lease's keys
+                reads += (one for one in unanswered if isinstance(one.message, api.TimeLeft))
             # A batch of renewals that has begun in the same step may have just missed the round.
             has_joined = renewals and not (renewals.question or is_next_wanted)
             self._current = _Begun(
