@@ -33,13 +33,13 @@ def check(name: str, folder: Path) -> int:
         print(f"{verdict.outcome:8} {scenario.name:15} {scenario.summary}\n")
         print(fill(verdict.reason, 79), fill(" ".join(bug.history), 79), sep="\n\n", flush=True)
         if verdict.has_run and sys.stdin.isatty() and sys.stdout.isatty():
-            kept = _keep(copy, name)
+            kept = keep(copy, name)
             print(f"\nThe copy is {kept}.", flush=True)
             execute(["tui", "--tiny", str(kept), "--scenario", scenario.name])
     return int(verdict.outcome != "passed")
 
 
-def _keep(copy: Path, name: str) -> Path:
+def keep(copy: Path, name: str) -> Path:
     """The user may edit the copy, or save a run that needs it, so it must outlast the command."""
     try:
         state = user_state_path("learnetcd", ensure_exists=True)

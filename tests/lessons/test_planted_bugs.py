@@ -11,11 +11,12 @@ from urllib.request import Request, urlopen
 
 import pytest
 
-from learnetcd.checks.tiny import editions, harness, v3_faults
-from learnetcd.cli import check_tiny_v3, main
+from learnetcd.cli import check_tiny_random, main
 from learnetcd.etcd.server.local.tiny_members import TinyMembers
 from learnetcd.etcd.server.local.tiny_tap import NAMES
 from learnetcd.tiny_judge.wording import describe_run
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, V3_RANDOM
+from learnetcd.tiny_stepper.frontends.scenarios.trial import try_scenario
 from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
@@ -46,9 +47,9 @@ def plant(name: str, capsys) -> str:
     return capsys.readouterr().out.splitlines()[-1].strip()
 
 
-def failing_seeds(count: int) -> list[int]:
-    edition = editions.load(BUGGY)
-    return [seed for seed in range(1, count + 1) if harness.run(edition, seed).violation]
+def failing_seeds(count: int, scenario=RANDOM) -> list[int]:
+    seeds = range(1, count + 1)
+    return [seed for seed in seeds if try_scenario(scenario, BUGGY, seed).outcome != "passed"]
 
 
 @pytest.mark.parametrize("name", sorted(PLANTED_BUGS.keys() - {"no_fsync", "blind_txn"}))
@@ -63,8 +64,8 @@ def test_the_smoke_test_misses_all_later_bugs(name, capsys):
         ("no_fsync", "The committed write x=1 is lost: no member has it any more."),
         (
             "old_term",
-            "Leader completeness: m1 applied entry 6 of term 1, which is on the disk of m1 and m2. "
-            "After a power failure, m3, whose log ends in term 3, could win an election "
+            "Leader completeness: S2 applied entry 1 of term 1, which is on the disk of S2 and "
+            "S3. After a power failure, S1, whose log ends in term 2, could win an election "
             "without it.",
         ),
         ("local_read", "A quorum read missed the acknowledged write x=2."),
@@ -102,26 +103,21 @@ def test_the_attack_first_finds_a_watcher_that_drops_deletes(capsys):
     assert "DELETE" in capsys.readouterr().out
 
 
-def test_about_one_seed_in_four_finds_the_commit_of_an_earlier_term():
+def test_about_one_seed_in_two_finds_the_commit_of_an_earlier_term():
     run("learnetcd lesson plant old_term")
-    assert 5 <= len(failing_seeds(30)) <= 10
+    assert 7 <= len(failing_seeds(20)) <= 13
 
 
-def test_eight_of_the_first_ten_seeds_miss_the_unconfirmed_read():
+def test_the_first_ten_seeds_miss_the_unconfirmed_read():
     run("learnetcd lesson plant local_read")
-    failing = failing_seeds(10)
-    assert len(failing) == 2
-    assert 2 not in failing  # the one that the chapter runs
+    assert failing_seeds(10) == []
 
 
 def test_only_the_comparison_of_stores_objects_to_the_create_revision():
     run("learnetcd lesson plant create_revision")
     *_, command, expected, found = describe_run(find_difference(BUGGY)).split("\n")
     assert " ".join(f"{command} {expected} {found}".split()) in TEXT
-    edition = editions.load(BUGGY)
-    assert not any(
-        v3_faults.run(edition, seed + 1).violation for seed in range(check_tiny_v3.SEEDS)
-    )
+    assert failing_seeds(check_tiny_random.SEEDS[V3_RANDOM], V3_RANDOM) == []
 
 
 def test_the_whole_check_prints_the_difference_that_the_chapter_quotes(capsys):

@@ -13,6 +13,7 @@ from learnetcd.cli import check_tiny, main
 from learnetcd.etcd.raft.broken_rules import BROKEN_RULES
 from learnetcd.stepping.simulator.language.library import load_scene, scene_names
 from learnetcd.tiny import member, raft
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.lesson import format_for_terminal
 from learnetcd_lessons.content.raft_page import raft_page
@@ -114,7 +115,8 @@ def test_each_rule_with_a_method_has_ways_to_break_it():
     [pytest.param(*way, id=name) for ways in BREACHES.values() for name, way in ways.items()],
 )
 def test_a_broken_rule_fails_check_tiny_and_the_lab(file, edits, tmp_path, monkeypatch):
-    monkeypatch.setattr(check_tiny, "SCENARIOS", ())  # they are slow, and have their own tests
+    # The others are slow, and have their own tests.
+    monkeypatch.setattr(check_tiny, "SCENARIOS", find_scenarios("one-member"))
     monkeypatch.setattr(check_tiny, "check_responses", lambda *_: 0)
     folder = copy_with(tmp_path, file, edits)
     assert main(["check", "tiny", str(folder), "--seeds", "5"]) == 1

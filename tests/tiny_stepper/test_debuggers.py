@@ -171,13 +171,15 @@ def test_ipython_steps_over_an_await_without_listing_what_it_skips(tmp_path, mon
     ("fault", "code", "announcement"),
     [
         ("", 0, "the first run that reaches your breakpoint (--scenario vote)"),
-        ("assert ELECTION_TICKS != 4", 1, "the failing run (--seed 1)"),  # only in random runs
+        # Only a random run has this limit.
+        ("assert MAX_ENTRIES != 1", 1, "the failing run (--scenario random --seed 1)"),
     ],
 )
 def test_a_check_stops_in_one_run_after_its_verdict(
     fault, code, announcement, tmp_path, keyboard, capsys, monkeypatch
 ):
     monkeypatch.setattr(check_tiny, "SCENARIOS", find_scenarios("vote"))
+    monkeypatch.setattr(check_tiny, "check_lab", lambda *_: 0)
     folder = copy_with(tmp_path, "raft.py", {VOTE: f"breakpoint(); {fault}\n        {VOTE}"})
     keyboard += ["q"]
     assert main(["check", "tiny", str(folder), "--seeds", "1"]) == code

@@ -135,7 +135,9 @@ def test_a_project_that_cannot_run_is_no_success(tmp_path, capsys):
     assert "no verdict" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize("options", [["prevote"], [""], ["ttl", "--bug", "second-vote"]])
+@pytest.mark.parametrize(
+    "options", [["prevote"], [""], ["ttl", "--bug", "second-vote"], ["ttl", "--seed", "1"]]
+)
 def test_a_wrong_option_is_a_usage_error(options):
     assert main(["check", "tiny", "--scenario", *options]) == 2
 

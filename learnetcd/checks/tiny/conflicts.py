@@ -1,9 +1,9 @@
 """Explains why a history is not linearizable, with the few requests that contradict each other.
 
     Linearizability: no order of these requests for /x explains their responses.
-      2.104 to 2.131 s  client 1 writes "17" at S2: OK
-      2.950 to 2.977 s  client 2 writes "31" at S1: OK
-      3.412 to 3.440 s  client 1 reads at S3: "17"
+      steps 14 to 21: a client writes "17" at S2: OK
+      steps 50 to 57: a client writes "31" at S1: OK
+      steps 82 to 90: a client reads at S3: "17"
 
 It starts with all requests for the key, and drops each one that the contradiction does not need.
 """
@@ -19,14 +19,17 @@ HistoryRow = tuple[int, str, str, tuple[str, str | None]]
 SHARED_ID = "If two requests have the same ID, one client gets the other's response."
 
 
+class ViolationError(Exception):
+    """The cluster broke one of its guarantees."""
+
+
 @dataclass
 class Call:
-    """What a history omits about a request: who sent it, to which member, and when."""
+    """What a history omits about a request: its member, and its first and last step."""
 
-    client: str
     member: str
-    sent_s: float
-    answered_s: float | None = None
+    sent: int
+    answered: int | None = None
 
 
 def find_conflict(history: Sequence[HistoryRow]) -> list[Operation]:
@@ -49,8 +52,9 @@ def describe_conflict(
     lines = [f"Linearizability: {heading}"]
     for operation in sorted(conflict, key=lambda operation: operation.called):
         call = calls[operation.process]
-        end = "…" if call.answered_s is None else f"{call.answered_s:.3f} s"
-        lines.append(f"  {call.sent_s:.3f} to {end}  {call.client} {_describe(operation, call)}")
+        lines.append(
+            f"  steps {call.sent} to {call.answered or '…'}: a client {_describe(operation, call)}"
+        )
     return "\n".join(lines)
 
 
@@ -81,6 +85,6 @@ def _describe(operation: Operation, call: Call) -> str:
     value = "not found" if operation.value is None else f'"{operation.value}"'
     if operation.f == "read":
         return f"reads at {call.member}: {value}"
-    response = "no response" if call.answered_s is None else "OK"
+    response = "no response" if call.answered is None else "OK"
     action = "deletes it" if operation.value is None else f"writes {value}"
     return f"{action} at {call.member}: {response}"

@@ -10,7 +10,7 @@ Keys, requests and responses belong to the copy under test, so they have no stat
 from dataclasses import dataclass, field
 from typing import Any
 
-from learnetcd.checks.tiny.invariants import ViolationError
+from learnetcd.checks.tiny.conflicts import ViolationError
 
 
 @dataclass(frozen=True)
@@ -23,8 +23,9 @@ class Call:
     """What it writes, which no other request does. A read has None."""
     condition: int | None
     """The `mod_revision` that the key must have for a transaction to write it."""
-    sent_s: float
-    answered_s: float
+    sent: int
+    answered: int
+    """The steps at which it began and ended."""
     response: Any
 
     @property
@@ -41,8 +42,8 @@ class Call:
         else:
             outcome = "SUCCESS" if self.response.succeeded else "FAILURE"
             text = f"if mod({self.key}) = {self.condition}, put {self.key} {self.value}: {outcome}"
-        times = f"{self.sent_s:.3f} to {self.answered_s:.3f} s"
-        return f"  {times} at {self.member}  {text} (revision {self.response.revision})"
+        steps = f"steps {self.sent} to {self.answered}"
+        return f"  {steps}, at {self.member}: {text} (revision {self.response.revision})"
 
 
 @dataclass
@@ -64,7 +65,7 @@ def check_calls(calls: list[Call], history: list[Any]) -> None:
         revision = call.response.revision
         before = revision - 1 if call.has_written else revision
         for earlier in calls:
-            if earlier.answered_s < call.sent_s and earlier.response.revision > before:
+            if earlier.answered < call.sent and earlier.response.revision > before:
                 raise ViolationError(
                     f"Linearizability: a request misses an earlier one.\n{earlier}\n{call}"
                 )

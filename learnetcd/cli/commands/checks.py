@@ -152,7 +152,7 @@ def add_tiny_options(parser: ArgumentParser) -> None:
     parser.add_argument(
         "--bug",
         metavar="BUG",
-        help="plant a bug in a temporary copy: second-vote, old-term-commit, "
+        help="plant a bug in a new copy: second-vote, old-term-commit, "
         "respond-before-fsync, or one of etcd's own, such as etcd-18089 (chapter 21 lists them)",
     )
     parser.add_argument(
@@ -163,10 +163,10 @@ def add_tiny_options(parser: ArgumentParser) -> None:
     )
     seeds = parser.add_mutually_exclusive_group()
     seeds.add_argument(
-        "--seeds", type=positive_int, default=50, metavar="N", help="run seeds 1 to N (default: 50)"
+        "--seeds", type=positive_int, metavar="N", help="run seeds 1 to N (default: 50)"
     )
     seeds.add_argument("--seed", type=int, metavar="N", help="print every step of this seed")
-    seeds.add_argument(
+    parser.add_argument(
         "--scenario",
         metavar="NAME",
         help="run one scenario, or test a project: ttl, pre-vote, read-index, sorting or index",
@@ -382,9 +382,9 @@ then random runs that lose messages and crash members. It checks Raft's safety p
 each step, and that the clients' history is linearizable. Exits with status 1 if a check fails.
 """,
         examples="""\
-  learnetcd check tiny                       about thirty seconds
+  learnetcd check tiny                       about a minute
   learnetcd check tiny mine                  your copy of the folder
-  learnetcd check tiny --bug second-vote     see the harness find a planted bug
+  learnetcd check tiny --bug second-vote     see a random run find a planted bug
   learnetcd check tiny --bug etcd-18089      step through a bug that etcd has had
   learnetcd check tiny mine --seed 7         every step of one run
   learnetcd check tiny mine --stage run.html   watch your copy elect a leader

@@ -224,6 +224,33 @@ class Safety:
             self.violations.append(Violation(member, invariant, reason))
 
 
+def describe_risk(states: Mapping[str, State]) -> str:
+    """Say how a power failure could lose an applied entry now, or return "". No member may join."""
+    disks = {name: state.durable for name, state in states.items()}
+    for state in states.values():
+        position = state.applied_index - state.log.snapshot.index
+        if not (state.is_up and 0 < position <= len(state.log.entries)):
+            continue
+        entry = state.log.entries[position - 1]
+        holders = [name for name, log in disks.items() if log.holds(entry)]
+        for candidate, log in disks.items():
+            votes = sum(_last(log) >= _last(other) for other in disks.values())
+            if candidate not in holders and 2 * votes > len(disks):
+                places = " and ".join(holders) or "no member"
+                return (
+                    f"Leader completeness: {state.name} applied entry {entry.index} of term "
+                    f"{entry.term}, which is on the disk of {places}. "
+                    f"After a power failure, {candidate}, whose log ends in term {_last(log)[0]}, "
+                    "could win an election without it."
+                )
+    return ""
+
+
+def _last(log: Log) -> tuple[int, int]:
+    """What a voter compares (§5.4.1)."""
+    return (log.entries or (log.snapshot,))[-1].term, log.last_index
+
+
 def _first_difference(store: Mapping[str, str], expected: Mapping[str, str]) -> str:
     """A sentence about the first key in which two stores differ."""
     for key in sorted(store.keys() | expected.keys()):

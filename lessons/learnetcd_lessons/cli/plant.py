@@ -46,14 +46,15 @@ def run_plant(args: argparse.Namespace) -> int:
 
 
 def _first_failing_seed(copy: Path) -> int:
-    from learnetcd.checks.tiny import editions, harness  # they take a while to import
+    # These take a while to import.
+    from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM
+    from learnetcd.tiny_stepper.frontends.scenarios.trial import STOPPED, try_scenario
 
     advice = f"To test it without the bug: learnetcd check tiny {OWN_FOLDER}"
-    try:
-        edition = editions.load(copy)
-        for seed in range(1, MAX_SEEDS + 1):
-            if harness.run(edition, seed).violation:
-                return seed
-    except Exception as error:  # a student's code may raise anything
-        raise UserError(f"Your etcd raised {error!r}. {advice}") from None
+    for seed in range(1, MAX_SEEDS + 1):
+        outcome, reason, has_run = try_scenario(RANDOM, copy, seed)
+        if outcome == "skipped" or STOPPED in reason or not has_run:
+            raise UserError(f"Your etcd cannot finish a run. {reason}\n{advice}")
+        if outcome == "failed":
+            return seed
     raise UserError(f"None of {MAX_SEEDS} seeds finds this bug in your etcd. {advice}")

@@ -1,10 +1,9 @@
 """Fixed scenarios that test a whole copy of the tiny edition, with its WAL and its server.
 
-`learnetcd check tiny` runs them, and `learnetcd tui --tiny --scenario NAME` opens one. A run of
-the whole program is too slow for a search, which `checks.tiny` does on Raft and the loop.
+`learnetcd check tiny` runs them, and `learnetcd tui --tiny --scenario NAME` opens one.
 
 Modules, in reading order: `driver`; the scripts `elections`, `catching_up`, `faults`, `store`,
-`tree` and `membership`, those in `v3`, and those of the course's projects, `ttl`, `pre_vote`
-and `read_index`; `catalog`, `listing`, `trial`, `watcher`, `from_lab`, `comparison`, `purposes`,
-`reasons`, `search`.
+`tree`, `membership` and `random_faults`, those in `v3`, and those of the course's projects, `ttl`,
+`pre_vote` and `read_index`; `catalog`, `listing`, `trial`, `watcher`, `from_lab`, `comparison`,
+`purposes`, `reasons`, `search`.
 """

@@ -13,6 +13,7 @@ from learnetcd.tiny_stepper.frontends.scenarios import (
     elections,
     faults,
     pre_vote,
+    random_faults,
     read_index,
     store,
     tree,
@@ -22,6 +23,7 @@ from learnetcd.tiny_stepper.frontends.scenarios import membership as changes
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.v3 import requests, watches
 from learnetcd.tiny_stepper.frontends.scenarios.v3 import store as v3_store
+from learnetcd.tiny_stepper.frontends.scenarios.v3.random_faults import use_v3
 from learnetcd.tiny_stepper.simulator.loading.imports import WHOLE_FILES
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 
@@ -154,6 +156,13 @@ MEMBER_STORIES = (
 """Changes of members, and a restore."""
 MEMBER_FILES = {name for name in WHOLE_FILES if not name.startswith(("v3/", "v2/"))}
 
+RANDOM = Scenario(
+    "random", "write and read under random faults", random_faults.use_keys, max_entries=1
+)
+V3_RANDOM = _v3("v3-random", "add a watcher and a lease to those faults", use_v3, max_entries=2)
+RANDOM_RUNS = (RANDOM, V3_RANDOM)
+"""Their requests and faults depend on the run's seed."""
+
 LAB = "lab"
 """The name of the scenario that `from_lab` makes for the code at hand."""
 KUBECTL = "kubectl"
@@ -201,7 +210,14 @@ def concerns_members(edited: set[str]) -> bool:
 def find_scenarios(name: str) -> tuple[Scenario, ...]:
     """Look up a name that the user has typed: a scenario, or a project with all its parts."""
     by_name = {title: project.scenarios for title, project in PROJECTS.items()}
-    for scenario in (*SCENARIOS, *STORIES, *TREE_STORIES, *MEMBER_STORIES, *TTL_PARTS):
+    for scenario in (
+        *SCENARIOS,
+        *STORIES,
+        *TREE_STORIES,
+        *MEMBER_STORIES,
+        *RANDOM_RUNS,
+        *TTL_PARTS,
+    ):
         by_name[scenario.name] = (scenario,)
     name = OTHER_NAMES.get(name, name)
     if name not in by_name:

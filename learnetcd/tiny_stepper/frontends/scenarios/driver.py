@@ -4,6 +4,7 @@ They wait for events, and not for a number of steps, so that they fit any correc
 """
 
 from collections.abc import Callable, Generator, Iterator
+from dataclasses import replace
 from http import HTTPStatus
 from typing import NamedTuple
 
@@ -77,6 +78,16 @@ class Driver:
     def sources(self) -> Sources:
         """The code that runs."""
         return self._run.sources
+
+    @property
+    def seed(self) -> int:
+        """What determines the run's random numbers."""
+        return self._run.seed
+
+    @property
+    def number(self) -> int:
+        """The number of the current step."""
+        return self._run.number
 
     @property
     def followers(self) -> list[str]:
@@ -172,11 +183,11 @@ class Driver:
 
     def put(self, key: str, value: str) -> Script:
         """Write at the leader, and stop as soon as the client has its response."""
-        yield from self._request(key, value)
+        yield from self.request(Command("put", key=key, value=value))
 
     def get(self, key: str, expected: str) -> Script:
         """Make a quorum read at the leader."""
-        yield from self._request(key, None)
+        yield from self.request(Command("get", key=key))
         response = self.moment.responses[-1]
         if response.value != expected:
             raise ScenarioFailedError(
@@ -274,10 +285,11 @@ class Driver:
         yield from self.crash(*NAMES)
         yield from self.restart(*NAMES)
 
-    def _request(self, key: str, value: str | None) -> Script:
+    def request(self, command: Command) -> Script:
+        """Send a request to the leader until it succeeds."""
         for _ in range(ATTEMPTS):  # an election may interrupt a request
             yield from self.elect()
-            yield Command("put" if value else "get", self.moment.leader, key=key, value=value)
+            yield replace(command, name=self.moment.leader)
             yield from self.wait(
                 lambda: self.moment.responses[-1].state != "waiting", "a request got no response"
             )

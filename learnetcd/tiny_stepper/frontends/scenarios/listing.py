@@ -30,6 +30,7 @@ def scenario_groups() -> dict[str, dict[str, str]]:
         "Members, backups and v2's directories": _summaries(
             (*catalog.MEMBER_STORIES, *catalog.TREE_STORIES)
         ),
+        "Random runs, which --seed chooses": _summaries(catalog.RANDOM_RUNS),
         "Projects, which fail until you have built them": _summaries(projects),
     }
 

@@ -1,11 +1,11 @@
 """A trial: one scenario on one copy. Its run ends at the step in which something goes wrong."""
 
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Literal, NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import RESPONSES, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, RESPONSES, Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.driver import (
     Driver,
     ScenarioFailedError,
@@ -20,6 +20,8 @@ from learnetcd.tiny_stepper.simulator.loading.sources import Sources, read_sourc
 from learnetcd.tiny_stepper.simulator.safety import LOST_WRITE
 from learnetcd.tiny_stepper.simulator.state import State
 
+STOPPED = " stopped: "
+"""What follows a member's name in a reason, if its code has raised an exception."""
 FLOOD = "The members flood the network: each reply causes another message, without end."
 
 
@@ -97,7 +99,7 @@ class Trial:
         for name, failure in moment.failures.items():
             if failure.is_limitation:
                 raise ScenarioSkippedError(str(failure))
-            raise ScenarioFailedError(f"{name} stopped: {failure}")
+            raise ScenarioFailedError(f"{name}{STOPPED}{failure}")
         before = self.run.moments[max(0, self.run.number - 1)].states
         for name, old in before.items():
             state = moment.states[name]
@@ -123,16 +125,25 @@ def _describe_changed_vote(before: State, after: State) -> str:
     )
 
 
-def try_scenario(scenario: Scenario, folder: Path) -> Verdict:
+def try_scenario(scenario: Scenario, folder: Path, seed: int = 1) -> Verdict:
     """Run a scenario on a copy. The reason also names any code that did not run."""
     try:
         sources = read_sources(
             folder, snapshot_count=scenario.snapshot_count, v3=scenario.v3, layers=scenario.layers
         )
-        trial = Trial.unwatched(scenario, sources)
+        trial = Trial.unwatched(scenario, sources, seed)
         verdict = trial.finish()
     except LoadError as error:
         return Verdict("skipped" if error.is_limitation else "failed", str(error), has_run=False)
     except UserError as error:
         return Verdict("skipped", str(error), has_run=False)
     return verdict._replace(reason=f"{verdict.reason}\n{trial.run.moment.note}".strip())
+
+
+def find_random_failure(sources: Sources, seeds: Iterable[int]) -> str:
+    """Describe the first random run that fails, or return ""."""
+    for seed in seeds:
+        trial = Trial.unwatched(RANDOM, sources, seed)
+        if trial.finish().outcome == "failed":
+            return f"Seed {seed}, step {trial.run.number}:\n{trial.verdict.reason}"
+    return ""

@@ -1,7 +1,7 @@
-"""Seeded runs of the v3 API: clients write, read, watch and renew leases under faults.
+"""The v3 clients of `member_faults`, which write, read, watch and renew leases.
 
-The faults are those of `harness`. A run fails unless requests are linearizable, a watcher that
-moves between members receives every change in order, and each lease ends, but not before its time.
+A run fails unless requests are linearizable, a watcher that moves between members receives every
+change in order, and each lease ends, but not before its time.
 """
 
 from collections.abc import AsyncIterator
@@ -13,57 +13,13 @@ from typing import Any
 import trio
 
 from learnetcd.checks.tiny import harness, v3_history
-from learnetcd.checks.tiny.cluster import Cluster, EtcdCluster, Step, simulate
-from learnetcd.checks.tiny.editions import Edition
-from learnetcd.checks.tiny.invariants import Invariants, ViolationError
-from learnetcd.hooks.determinism import deterministic
-from learnetcd.tiny.raft import Message
+from learnetcd.checks.tiny.cluster import Cluster, Step
+from learnetcd.checks.tiny.conflicts import ViolationError
 
 KEYS = ("x", "y")
 CLIENTS = 3
 CLIENT_TIMEOUT_S = 1
 TTL_S = 2
-CALM_S = 8
-"""The time before the faults. Each election restarts the leases' timers, so few end after it."""
-LAG_S = 0.4
-
-
-def run(edition: Edition, seed: int) -> harness.Run:
-    """Run one seed on an edition's `v3/`. An exception in the code under test propagates."""
-    result = harness.Run(seed, has_deletes=False)
-
-    async def scenario(cluster: Cluster) -> None:
-        clients = Clients(cluster)
-        cluster.observers += [result.steps.append, Invariants(cluster)]
-        await cluster.start()
-        async with trio.open_nursery() as nursery:
-            clients.start(nursery)
-            await trio.sleep(CALM_S)
-            await harness.inject_faults(cluster)
-            nursery.cancel_scope.cancel()
-        await clients.check()
-
-    # One event wakes several tasks here, so their order must follow from the seed too.
-    with harness.small_limits(edition, seed), deterministic(str(seed)):
-        try:
-            simulate(edition, seed, scenario, EtcdCluster if seed % 2 else LaggingCluster)
-        except ViolationError as violation:
-            result.violation = str(violation)
-    return result
-
-
-class LaggingCluster(EtcdCluster):
-    """m3 gets its entries late. They have a connection of their own, so answers overtake them."""
-
-    def _send(self, message: Message) -> None:
-        if message.receiver == "m3" and isinstance(message.body, self.edition.raft.AppendEntries):
-            self.nursery.start_soon(self._send_late, message)
-        else:
-            super()._send(message)
-
-    async def _send_late(self, message: Message) -> None:
-        await trio.sleep(LAG_S)
-        super()._send(message)
 
 
 class Clients:
@@ -118,12 +74,14 @@ class Clients:
                 if random.random() < 0.5:
                     condition = last_seen[key]
                     request = api.Txn([api.Compare(key, "mod_revision", "=", condition)], [request])
-            sent_s = trio.current_time()
+            sent = self.cluster.step_count
             name, response = await self.call(random, request)
             if response is None:
                 continue
             self.seen.calls.append(
-                v3_history.Call(name, key, value, condition, sent_s, trio.current_time(), response)
+                v3_history.Call(
+                    name, key, value, condition, sent, self.cluster.step_count, response
+                )
             )
             if value is None:
                 last_seen |= {kv.key: kv.mod_revision for kv in response.results[0].kvs}
