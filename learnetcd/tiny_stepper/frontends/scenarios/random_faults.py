@@ -32,6 +32,7 @@ from learnetcd.tiny_stepper.simulator.world import TICK_MS
 
 STEPS = 180
 ELECTION_STEPS = 30
+RECOVERY_MS = 10_000
 MAX_IN_FLIGHT = 6
 """Beyond this, a slow link would only collect heartbeats, each of which takes a step later."""
 KEYS = ("x", "y")
@@ -111,9 +112,16 @@ class RandomFaults:
                 yield from self._strike()
 
     def end(self) -> Script:
-        """Repair everything, and let the messages that have piled up arrive."""
+        """Repair everything, and let a leader repair the logs, which may take a tick an entry."""
+        driver = self._driver
+
+        def have_equal_logs() -> bool:
+            states = driver.moment.states.values()
+            positions = {(state.term, state.log.last_index) for state in states}
+            return bool(driver.moment.leader) and driver.moment.is_quiet and len(positions) == 1
+
         yield from self._repair()
-        yield from self._driver.run(0)
+        yield from driver.run(RECOVERY_MS, have_equal_logs)
 
     def _repair(self) -> Script:
         if self._driver.moment.faults.cuts:
