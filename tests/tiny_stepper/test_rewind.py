@@ -32,7 +32,7 @@ def test_the_steps_after_a_rewind_have_the_same_beats_and_code():
             assert appearance(run.moment) == appearance(expected), number
 
 
-def test_the_benchmark_measures_puts_and_a_rewind():
-    put, rewind = tiny.measure_costs(puts=2, full_puts=10)
-    assert float(put.value.removesuffix(" x")) > 0
-    assert float(rewind.value.removesuffix(" x")) > 0
+def test_the_benchmark_measures_puts_a_rewind_a_cell_and_a_scene():
+    figures = [*tiny.measure_costs(puts=2, full_puts=10), *tiny.measure_lessons(rounds=1)]
+    assert len(figures) == 7
+    assert all(float(figure.value.removesuffix(" x")) > 0 for figure in figures)

@@ -93,5 +93,5 @@ def test_the_steps_and_the_first_frame_of_both_editions_are_measured(monkeypatch
     monkeypatch.setattr(measure_steps, "ROUNDS", 1)
     monkeypatch.setattr(measure_steps, "WRITES", 1)
     figures = list(measure_steps.figures(late=2, revisions=2))
-    assert len(figures) == 8
+    assert len(figures) == 9
     assert all(float(figure.value.removesuffix(" x")) > 0 for figure in figures)

@@ -6,23 +6,23 @@ Each figure is a ratio of CPU times. A press includes the step, the picture and 
 """
 
 import asyncio
-import shutil
 from collections.abc import Callable, Iterable, Iterator
 from itertools import repeat
 from pathlib import Path
 from statistics import mean, median
-from tempfile import TemporaryDirectory
 from time import process_time
 from typing import Any
 
 from learnetcd.checks.bench.figure import Figure, ratio_figure
+from learnetcd.checks.bench.tiny import learners_copy
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
+from learnetcd.tiny_stepper.frontends.uses.run import UseRun
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
-from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER
 from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.stage_app import StageApp
+from learnetcd_tui.app.use_application import UseApplication
 from learnetcd_tui.fake_terminal import TimingDriver
 from learnetcd_tui.measure import SIZE, new_application, time_first_frame
 from learnetcd_tui.tiny import LATENCY_MS, SEEDS
@@ -43,11 +43,12 @@ BATCH = 10
 def figures(late: int = LATE, revisions: int = REVISIONS) -> Iterator[Figure]:
     """Compare the tiny edition with the full one, v3 with v2, and a long run with a new one."""
     # The editions take turns, so that a busy moment of the machine does not distort the ratio.
-    builds = _tiny_application, _full_application
+    builds = _tiny_application, _full_application, _lock_application
     rounds = [[time_first_presses(build) for build in builds] for _ in range(ROUNDS)]
-    tiny_s, full_s = map(min, zip(*rounds, strict=True))
+    tiny_s, full_s, lock_s = map(min, zip(*rounds, strict=True))
     name = f"The first {FIRST_PRESSES} presses, tiny edition to full"
     yield ratio_figure(name, tiny_s, full_s, goal=1.3)
+    yield ratio_figure("... in the scenario lock", lock_s, full_s, goal=2)
     v2_s = time_write_step(v3=False)
     yield ratio_figure("A step of a write, v3 to v2", time_write_step(v3=True), v2_s, goal=1.5)
     late_s = time_write_step(v3=True, revisions=revisions)
@@ -55,10 +56,9 @@ def figures(late: int = LATE, revisions: int = REVISIONS) -> Iterator[Figure]:
     full_s = time_press(_full_application, EARLY)
     tiny_s = time_press(_tiny_application, EARLY)
     yield ratio_figure("An idle step, tiny edition to full", tiny_s, full_s, goal=2)
-    with TemporaryDirectory() as parent:
-        copy = _edited_copy(Path(parent))
+    with learners_copy() as copy:
         edited_s = time_press(lambda: _tiny_application(copy), EARLY)
-    yield ratio_figure("... with an edited line", edited_s, full_s, goal=3)
+    yield ratio_figure("... on a learner's copy", edited_s, full_s, goal=2)
     for name, build, early_s in (
         ("full", _full_application, full_s),
         ("tiny", _tiny_application, tiny_s),
@@ -138,9 +138,5 @@ def _tiny_application(folder: Path | None = None) -> StageApp[Any]:
     return RunApplication(open_run(folder, SEEDS[3], latency_ms=LATENCY_MS), animates=False)
 
 
-def _edited_copy(parent: Path) -> Path:
-    """A copy with one more statement, which changes nothing."""
-    folder = shutil.copytree(FOLDER, parent / "edited")
-    with (folder / "raft.py").open("a", encoding="utf-8") as file:
-        file.write("EDITED = True\n")
-    return folder
+def _lock_application() -> StageApp[Any]:
+    return UseApplication(UseRun("lock"), "", (), animates=False)

@@ -61,6 +61,7 @@ def run(args: Namespace) -> int:
         ("Many writes", hooks.measure_growth),
         ("Drawing", drawing.measure_drawing),
         ("The tiny edition", tiny.measure_costs),
+        ("A lesson's cell and scene", tiny.measure_lessons),
         ("Seeking", measure_seek),
         ("Memory", measure_memory),
         ("Determinism", lambda: measure_determinism(args.seeds)),
