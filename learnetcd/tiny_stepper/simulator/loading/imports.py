@@ -47,8 +47,12 @@ def find_modules(folder: Path, *, whole: bool = False) -> dict[str, Path]:
     """The file of each module, by its name within the folder. A package is its `__init__.py`."""
     found: dict[str, Path] = {}
     names = [module_name(name) for name in simulated_files(whole=whole)]
+    tried = set()
     while names:
         name = names.pop(0)
+        if name in tried:
+            continue
+        tried.add(name)
         path = folder.joinpath(*name.split("."))
         for file in path / "__init__.py", path.with_name(f"{path.name}.py"):
             if name not in found and isfile(file):  # `Path.is_file` raises in a locked folder
@@ -57,6 +61,7 @@ def find_modules(folder: Path, *, whole: bool = False) -> dict[str, Path]:
     return found
 
 
+@lru_cache(maxsize=2048)
 def local_name(name: str, level: int, importer: Path, folder: Path) -> str | None:
     """What an import calls a module within the folder: "" for the folder, or None if outside."""
     if level:
