@@ -7,7 +7,7 @@ Each figure is a ratio of CPU times. A press includes the step, the picture and 
 
 import asyncio
 from collections.abc import Callable, Iterable, Iterator
-from itertools import repeat
+from itertools import repeat, takewhile
 from pathlib import Path
 from statistics import mean, median
 from time import process_time
@@ -43,11 +43,12 @@ BATCH = 10
 def figures(late: int = LATE, revisions: int = REVISIONS) -> Iterator[Figure]:
     """Compare the tiny edition with the full one, v3 with v2, and a long run with a new one."""
     # The editions take turns, so that a busy moment of the machine does not distort the ratio.
-    builds = _tiny_application, _full_application, _lock_application
+    builds = _tiny_application, _full_application
     rounds = [[time_first_presses(build) for build in builds] for _ in range(ROUNDS)]
-    tiny_s, full_s, lock_s = map(min, zip(*rounds, strict=True))
+    tiny_s, full_s = map(min, zip(*rounds, strict=True))
     name = f"The first {FIRST_PRESSES} presses, tiny edition to full"
     yield ratio_figure(name, tiny_s, full_s, goal=1.3)
+    lock_s = min(time_lock_presses() for _ in range(ROUNDS))
     yield ratio_figure("... in the scenario lock", lock_s, full_s, goal=2)
     v2_s = time_write_step(v3=False)
     yield ratio_figure("A step of a write, v3 to v2", time_write_step(v3=True), v2_s, goal=1.5)
@@ -84,6 +85,13 @@ def time_press(build: Callable[[], StageApp[Any]], earlier_presses: int) -> floa
 def time_first_presses(build: Callable[[], StageApp[Any]]) -> float:
     """Return the mean CPU time of a new cluster's first presses."""
     return mean(asyncio.run(_time_keys(build(), repeat("right", FIRST_PRESSES))))
+
+
+def time_lock_presses() -> float:
+    """Return the mean CPU time of the first presses of `--scenario lock`, up to its verdict."""
+    run = UseRun("lock")
+    keys = takewhile(lambda _: not run.step.verdict, repeat("right", FIRST_PRESSES))
+    return mean(asyncio.run(_time_keys(UseApplication(run, "", (), animates=False), keys)))
 
 
 def time_write_step(*, v3: bool, revisions: int = 0) -> float:
@@ -136,7 +144,3 @@ def _full_application() -> StageApp[Any]:
 
 def _tiny_application(folder: Path | None = None) -> StageApp[Any]:
     return RunApplication(open_run(folder, SEEDS[3], latency_ms=LATENCY_MS), animates=False)
-
-
-def _lock_application() -> StageApp[Any]:
-    return UseApplication(UseRun("lock"), "", (), animates=False)
