@@ -109,7 +109,9 @@ class Step:
         ]
 
     def _about(self, name: str) -> Step:
-        return Step(**vars(self) | {"name": name})
+        step = Step(**vars(self))  # cheaper than `replace`
+        step.name = name
+        return step
 
     @property
     def received(self) -> list[Packet]:
