@@ -95,6 +95,8 @@ class Modules:
         self._package = f"tiny_run_{next(_package_numbers)}"
         self._modules: dict[str, Any] = {}
         self._top = SimpleNamespace()
+        self.raft_class: Any = None
+        self.member_class: Any = None
         self.missing_handlers: list[str] = []
         self.saved_vote = ""
         """The last vote among the records that a new member has recovered."""
@@ -184,8 +186,8 @@ class Modules:
     def _load_core(self) -> None:
         self.wal = self._module("wal")
         self.member = self._module("member")
-        self.raft_class: Any = getattr(self.member, "Raft", None)
-        self.member_class: Any = self.member.Member
+        self.raft_class = getattr(self.member, "Raft", None)
+        self.member_class = self.member.Member
 
     def load_server(self) -> None:
         """Execute the server. Ours stands in for one whose handlers have other names."""

@@ -1,8 +1,8 @@
 """A user's debugger, in the thread of a run.
 
 The Code tab needs the thread's trace function, and so does a debugger, which takes precedence.
-It is switched off in hidden runs, so a replay does not stop again. A console's prompt
-is shown by the caller's thread, which has the terminal or the notebook's cell, and receives Ctrl+C.
+It is switched off in hidden runs, so a replay does not stop again. A console's prompt is shown by
+the caller's thread, which has the terminal or the notebook's cell, and receives Ctrl+C.
 
 Left out: after a breakpoint, nothing detects an endless loop until that task's next `await`.
 """
@@ -74,7 +74,7 @@ class Debugging:
         if isinstance(self._enabled, Console) and not self._enabled.is_enabled:
             if self._enabled.is_attached:
                 # It has raised an exception, as `quit` does. Waiting tasks still
-                # refer to it, so it would stop in them as soon as the guard traces again.
+                # refer to it, so it would stop in them as soon as the thread is traced again.
                 self._enabled.bdb.set_quit()
             self.debugger = None
         wanted = self.debugger if is_own_code and self.is_attached and not is_hidden() else None
