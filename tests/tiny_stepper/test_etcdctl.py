@@ -63,6 +63,12 @@ def test_a_command_prints_what_etcdctl_does(line, output):
     assert not any("refuses it" in beat.caption for beat in cluster._run.beats())
 
 
+def test_a_members_name_stands_for_its_id():
+    cluster = whole(3, "member add m4 --peer-urls=http://m4:2380")
+    assert re.match(r"Member +\w{9,} removed", cluster.etcdctl("ETCDCTL_API=3 member remove S4"))
+    assert cluster.etcdctl("member remove S3") == "Removed member S3 from cluster"
+
+
 def test_the_commands_of_both_apis_mix_in_one_input():
     typed = parse_input("get a; set /a 1; get /a; put a 1; get a; member list")
     assert [line.api for line in typed.lines] == [2, 2, 2, 3, 3, 3]

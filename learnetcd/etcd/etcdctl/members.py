@@ -108,7 +108,7 @@ def member_remove(call: Call) -> None:
     except RequestError as error:
         raise plain_error(f"Error while verifying ID against known members: {error}") from None
     for member in members:
-        if member.name == member_id:
+        if member.name == member_id != member.id:  # a simulated member's name may be its ID
             print_error(
                 f"Found a member named {member_id}; if this is correct, please use its ID, eg:\n"
                 f"\tetcdctl member remove {member.id}\n"

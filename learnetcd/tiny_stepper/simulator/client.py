@@ -134,7 +134,8 @@ class Request:
         if self.v3:
             return request_label(self.message)
         if self.operation:
-            words = f"{self.operation} {self.key}".strip()
+            argument = "" if self.operation == "backup" else self.key  # its name is a flag
+            words = f"{self.operation} {argument}".strip()
             return Label(abbreviation(words, words.removeprefix("member ")), verb=self.operation)
         if self.typed_verb:
             return _typed_label(self)

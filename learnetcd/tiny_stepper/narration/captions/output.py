@@ -12,7 +12,7 @@ MAX_OUTPUT_LINES = 9
 
 def output_since(earlier: Sequence[EtcdctlJob], jobs: Sequence[EtcdctlJob]) -> str:
     """What the commands have printed since an earlier moment."""
-    return printable_lines("\n".join(_new_output(earlier, jobs)))
+    return printable_lines("\n".join(_new_output(earlier, jobs)).expandtabs(4))
 
 
 def last_lines(output: str) -> str:

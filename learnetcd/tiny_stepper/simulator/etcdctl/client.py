@@ -24,6 +24,8 @@ if TYPE_CHECKING:
     from learnetcd.tiny_stepper.simulator.etcdctl.terminal import Terminal
     from learnetcd.tiny_stepper.simulator.world import World
 
+HANDLERS = ("handle_client", "handle", "handle_health", "take")
+"""The functions that prepare an operation's response."""
 NO_ROOM = f"the picture has room only for S1 to S{MAX_SIZE}"
 
 
@@ -85,7 +87,7 @@ class ThreadClient:
             return
         machine = self._world.machines[operation.name]
         if operation.response.state == "waiting":
-            calls = [call for call in machine.activity.calls if call.function.startswith("handle")]
+            calls = [call for call in machine.activity.calls if call.function in HANDLERS]
             await self.wait_at(Gate("response", machine.name, request=operation, calls=calls))
         if operation.response.state == "waiting":
             operation.response = replace(self._outcome(operation), value=self.backup)
