@@ -75,3 +75,11 @@ def test_v3_loads_neither_the_full_member_nor_its_simulator():
     assert finished.returncode == 0, finished.stderr
     assert "store is at revision 2" in finished.stdout
     assert "transaction fails" in finished.stdout
+
+
+def test_a_commands_output_is_told_once_also_when_a_lock_passes_on():
+    lines = ("$ set /a brew", "$ lock db", "$ lock db", "/ End Client 1")
+    output = narrated(*lines, options=("--members", "1"))
+    assert output.count("brew") == 1
+    holders = [line.partition(":")[0] for line in output if "lock db: db/" in line]
+    assert holders == ["Client 1's lock db", "Client 2's lock db"]
