@@ -5,9 +5,10 @@ from random import Random
 
 import pytest
 
+from learnetcd import TinyCluster
 from learnetcd.tiny.v3 import api
-from learnetcd.tiny_stepper.beats.moment import Command, v3_command
-from learnetcd.tiny_stepper.inside import with_inside
+from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, v3_command
+from learnetcd.tiny_stepper.narration.inside import with_inside
 from learnetcd.tiny_stepper.runs.rounds import round_of
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model.facts.quorum import slots_of
@@ -141,7 +142,7 @@ def random_command(run, random):
     name = random.choice(run.names)
     flying = [message.id for message in moment.beat.after.messages]
     choices = [Command("next")] * 30 + [Command("heal")]
-    choices.append(Command("partition", links=moment.isolating(name)))
+    choices.append(cutting(moment.isolating(name)))
     if flying:
         verbs = "drop", "deliver", "duplicate"
         choices += (Command(verb, message=random.choice(flying)) for verb in verbs)
@@ -188,3 +189,27 @@ def check_under_faults(seed, size, steps):
 def test_the_captions_hold_under_faults(seed, size):
     run = check_under_faults(seed, size, steps=120)
     assert any(moment.beat.topic == "read-index" for moment in run.moments)
+
+
+def test_an_added_member_counts_toward_a_read_under_its_name():
+    tiny = TinyCluster(v3=True)
+    leader = tiny.wait_for_leader()
+    crashed = tiny.followers[0]
+    added = tiny.add_member()
+    tiny.put("x", "1")
+    crashed.crash()
+    read = tiny.get("x", wait=False)
+    tiny.isolate(next(one for one in tiny.followers if one not in (added, crashed)))
+    tiny.run(seconds=0.2)
+    assert not read.done
+    assert tiny._run.moment.states[leader.name].read_round.answered == {added.name}
+
+
+def test_the_second_round_of_timetolive_is_a_read():
+    run = cluster(size=2)
+    start = len(run.moments)
+    run.etcdctl("S1", "lease timetolive 5 --keys")
+    moments = [*run.moments[start:], *settle(run, Command("next"))]
+    rounds = [one for moment in moments if (one := moment.states["S1"].read_round)]
+    kinds = {one.question: (one.has_renewals, one.has_reads) for one in rounds}
+    assert [*kinds.values()] == [(True, False), (False, True)]

@@ -4,11 +4,11 @@ import pytest
 
 from learnetcd.cli import build_parser
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.beats.moment import Command
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
 from learnetcd_tui.option_names import selects_tiny
 from tests.tiny_stepper.copies import copy_with
 from tests.tui.screen_helpers import ELECTION, SMALL, tiny_app
@@ -139,7 +139,7 @@ def test_a_run_opens_up_to_an_impossible_step(command, tmp_path):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("learnetcd tiny run 5\n", "Upgrade"),
+        ("learnetcd tiny run 6\n", "Upgrade"),
         ("learnetcd tiny run 1\n", "damaged"),
         (START + '\n{"verb": "nex', "Line 4 of .* is damaged"),
         (START.replace('"seed": 9', '"size": -1'), "Line 2 of .* is damaged"),

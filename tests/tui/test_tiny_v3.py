@@ -5,24 +5,24 @@ import pytest
 from learnetcd.errors import UserError
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny.v3.store import Store
-from learnetcd.tiny_stepper.beats.moment import Command, v3_command
-from learnetcd.tiny_stepper.edits.watcher import Watcher
-from learnetcd.tiny_stepper.frames.v3_clients import compare_label
-from learnetcd.tiny_stepper.frames.v3_commands import command_label
-from learnetcd.tiny_stepper.frames.v3_keyspace import Keyspace
-from learnetcd.tiny_stepper.loading.sources import has_v3_edit
+from learnetcd.tiny_stepper.drawing.frames.v3_clients import compare_label
+from learnetcd.tiny_stepper.drawing.frames.v3_commands import command_label
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import find_scenarios
+from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
+from learnetcd.tiny_stepper.narration.beats.moment import Command, v3_command
+from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
+from learnetcd.tiny_stepper.runs.prompt.examples import example_commands, example_txn
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
-from learnetcd.tiny_stepper.scenarios.catalog import find_scenarios
-from learnetcd.tiny_stepper.scenarios.watcher import ScenarioWatcher
-from learnetcd.tiny_stepper.v3.examples import example_commands, example_txn
-from learnetcd.tiny_stepper.v3.prompt import parse_command
+from learnetcd.tiny_stepper.simulator.loading.sources import has_v3_edit
 from learnetcd.util.edits import write_released
 from learnetcd.view_model.pictures import DATA
 from learnetcd.views.controller.run_menu import RunMenu
 from learnetcd_tui.app.tiny_application import TinyApplication
 from learnetcd_tui.app.tiny_keys import TINY_KEYS
 from learnetcd_tui.players.tiny_controller import TinyController
+from tests.tiny_stepper.typed import parse_command
 from tests.tui.screen_helpers import SMALL
 from tests.tui.terminal_user import use
 
@@ -49,16 +49,16 @@ def test_a_command_has_the_syntax_of_etcdctl(text, expected):
 @pytest.mark.parametrize(
     ("text", "problem"),
     [
-        ("store x 1", "Expected put, get"),
-        ("alarm list", "full edition"),
+        ("store x 1", "Expected a command of etcdctl"),
+        ("alarm disarm", "full edition"),
         ("put x", "a key and a value"),
         ("txn\n\nput x", "a key and a value"),
         ("watch", "watch pods/ --prefix"),
-        ("help", "Examples: put x 1"),
+        ("help", "In v3: put x 1"),
         ("put 'x", "a closing '"),
         ("put '' 1", "key is not provided"),
         ("get x --revision=2", "unknown flag"),
-        ("get x --sort-by=VALUE", "does not support"),
+        ("put x 1 --ignore-lease", "does not support"),
         ("lease grant", "Expected: lease grant"),
         ("lease grant soon", "soon"),
         ("lease revoke xyz", "lease ID"),
@@ -154,7 +154,7 @@ def test_a_command_continues_a_v2_run_on_v3_and_txn_asks_for_its_parts():
         await user.type("$", "put x", "enter")
         assert "a key and a value" in user.screen
         await user.type("escape")
-        assert not watcher.run.sources.is_v3
+        assert not watcher.run.sources.is_whole
         await user.type("$", "txn", "enter", 'mod("x") = "1"', "enter", "enter")
         assert "success requests" in user.screen
         await user.type("put x 2", "enter", "enter", "enter")
@@ -187,15 +187,15 @@ def test_an_edit_of_v3_leads_to_v3(tmp_path):
     assert has_v3_edit(tmp_path)
     watcher.catch_up()
     assert "v3" in watcher.poll()
-    assert watcher.run.moment.states["S1"].versions == {"x": 11}
+    assert watcher.run.moment.states["S1"].keys_of(v3=True).versions == {"x": 11}
 
 
-def test_a_saved_v3_run_has_version_3_and_is_checked(tmp_path):
+def test_a_saved_v3_run_has_version_5_and_is_checked(tmp_path):
     run = open_run(v3=True, size=1)
     run.perform(v3_command(api.Put("x", "1"), "S1"))
     path = tmp_path / "a.run"
     write_run(run, path)
-    assert path.read_text().startswith("learnetcd tiny run 3\n")
+    assert path.read_text().startswith("learnetcd tiny run 5\n")
     saved = read_run(path)
     reopened = open_run(**saved.settings)
     assert saved.play(reopened) == ""
@@ -236,5 +236,5 @@ def test_an_edit_of_a_file_beside_the_core_leads_to_whole_members(name, is_v3, t
     assert has_v3_edit(tmp_path) == is_v3
     watcher.catch_up()
     assert f"You have edited {name}" in watcher.poll()
-    assert (watcher.run.sources.is_v3, watcher.run.sources.has_layers) == (is_v3, not is_v3)
-    assert watcher.run.moment.states["S1"].store == {"x": "1"}
+    assert (watcher.run.sources.is_whole, watcher.run.moment.uses_v3) == (True, is_v3)
+    assert watcher.run.moment.states["S1"].keys_of(v3=is_v3).values == {"x": "1"}

@@ -9,7 +9,9 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Literal, NamedTuple
 
-from learnetcd.tiny_stepper.beats.moment import Command, Moment
+from learnetcd.errors import UserError
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
+from learnetcd.tiny_stepper.runs.obstacles import check_possible
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.view_model import model
 
@@ -165,7 +167,7 @@ def _is_ready(now: Moment, before: Moment, action: Command | None) -> bool:
     """Whether the user would have stopped waiting: for a leader, a response or a message."""
     if (before.leader and not now.leader) or _waiting_clients(now) > _waiting_clients(before):
         return False
-    can_wait = action is not None and action.verb in ("deliver", "drop", "time_out", "snapshot")
+    can_wait = action is not None and (action.message or action.verb in ("time_out", "snapshot"))
     return not (action and can_wait and find_obstacle(action, before, now))
 
 
@@ -185,15 +187,17 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
             return "it is for other members"
         case "restart" if now.states[name].has_left:
             return f"{name} has been removed"
-        case "cancel" if not _is_still_open(action.request, before, now):
+        case "cancel" if action.job and not _is_still_running(action.job, before, now):
+            return "that command is not running"
+        case "cancel" if not (action.job or _is_still_open(action.request, before, now)):
             return "that request is not open"
-        case "deliver" | "drop" if not same_message(action, before, now):
+        case _ if action.message and not same_message(action, before, now):
             return "that message is not sent"
         case "restart" if now.states[name].is_up:
             return f"{name} is running"
-        case "crash" | "put" | "get" | "delete" | "watch" | "time_out" if not now.states[
-            name
-        ].is_up:
+        case "crash" | "etcdctl" | "put" | "get" | "delete" | "watch" | "time_out" if (
+            not now.states[name].is_up
+        ):
             return f"{name} is down"
         case "time_out" if now.states[name].role == "leader":
             return f"{name} is the leader"
@@ -201,7 +205,18 @@ def find_obstacle(action: Command, before: Moment, now: Moment) -> str:
             return f"{name} is busy"
         case "snapshot" if not now.can_take_snapshot(name):
             return f"{name} is busy, or has nothing to compact"
+    try:
+        check_possible(replace(action, message=same_message(action, before, now)), now)
+    except UserError as error:
+        obstacle, _, _ = str(error).partition(". ")
+        return obstacle.removesuffix(".")
     return ""
+
+
+def _is_still_running(number: int, before: Moment, now: Moment) -> bool:
+    """If a replay has skipped a command, another one may have this number."""
+    titles = [job.title for job in before.jobs if job.number == number]
+    return any(job.number == number and job.title in titles and job.is_running for job in now.jobs)
 
 
 def _is_still_open(request_id: int, before: Moment, now: Moment) -> bool:

@@ -11,12 +11,15 @@ import operator
 from collections import Counter
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass, fields, is_dataclass
+from dataclasses import fields, is_dataclass
 from enum import Enum
+from functools import lru_cache
 from inspect import getattr_static
 from itertools import islice
 from types import FrameType, MemberDescriptorType
 from typing import Any
+
+from learnetcd.util.fast_dataclass import fast_dataclass
 
 MAX_WIDTH = 56
 MAX_ITEMS = 5
@@ -43,7 +46,7 @@ OPERATORS: dict[type[ast.AST], tuple[str, Callable[[Any, Any], object]]] = {
 UNREADABLE = (LookupError, AttributeError, TypeError, ValueError, ArithmeticError)
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class ValueNote:
     """What to show beside a statement."""
 
@@ -53,7 +56,7 @@ class ValueNote:
     is_comparison: bool = False
 
 
-@dataclass(frozen=True)
+@fast_dataclass(frozen=True)
 class Reader:
     """Reads expressions in a frame."""
 
@@ -204,6 +207,7 @@ def _tests_for_none(test: ast.expr) -> bool:
     return False
 
 
+@lru_cache(maxsize=1024)
 def _is_literal(node: ast.expr) -> bool:
     """Whether an expression is a constant, or a tuple, list or set of constants."""
     parts = node.elts if isinstance(node, ast.Tuple | ast.List | ast.Set) else [node]
@@ -221,7 +225,9 @@ def _is_plain(value: Any, depth: int = 2) -> bool:  # noqa: ANN401
 def short(value: object) -> str:
     """A value in a few characters, or "" if it has no short form."""
     text = _format(value, MAX_DEPTH)
-    if len(text) > MAX_WIDTH and isinstance(value, list | tuple) and is_dataclass(value[0]):
+    if len(text) <= MAX_WIDTH:
+        return "" if text == "…" else text
+    if isinstance(value, list | tuple) and is_dataclass(value[0]):
         counts = Counter(type(item).__name__ for item in value)
         return ", ".join(f"{count} × {name}" for name, count in counts.items())
     for depth in range(MAX_DEPTH, 0, -1):

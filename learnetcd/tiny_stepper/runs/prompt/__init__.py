@@ -1,0 +1,4 @@
+"""What the user can type after `$`. It then runs in `simulator/etcdctl/`.
+
+Modules, in reading order: `transactions`, `commands`, `actions`, `examples`.
+"""
