@@ -175,6 +175,21 @@ def test_a_lying_disk_loses_what_it_has_acknowledged(cluster):
     assert follower.last_index == 2
 
 
+@pytest.mark.parametrize("has_written", [False, True])
+def test_a_crash_is_blamed_on_a_lying_disk_only_after_an_fsync(has_written):
+    cluster = TinyCluster()
+    cluster.put("x", "1")
+    cluster.run(ms=200)
+    follower = cluster.followers[0]
+    follower.fail_disk("lying")
+    if has_written:
+        cluster.put("x", "2")
+        cluster.run(ms=200)
+    follower.crash()
+    cluster._run.draw()
+    assert ("only claimed to save" in cluster._run.moment.beat.caption) == has_written
+
+
 @pytest.mark.parametrize("edition", [Cluster, TinyCluster])
 def test_a_table_of_logs_is_repaired(edition):
     cluster = edition.from_logs("1 2 / 1 2 (down) / 1 3")

@@ -8,10 +8,12 @@ import pytest
 
 from learnetcd import RequestRejectedError, TinyCluster
 from learnetcd.errors import OutcomeUnknownError, UserError
+from learnetcd.tiny.member import Member
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.prompt.commands import parse_input
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
+from tests.tiny_stepper.copies import copy_with
 
 
 def whole(size=1, *lines):
@@ -98,13 +100,64 @@ def test_a_lock_without_a_majority_says_that_it_has_expired():
 
 
 def test_a_lock_is_held_while_its_program_sleeps():
-    cluster = whole(1, "lock db sleep 2", "lock db echo mine")
+    cluster = whole()
+    first = cluster.etcdctl("lock db sleep 2", wait=False)
+    cluster.run(ms=100)
+    second = cluster.etcdctl("lock db echo mine", wait=False)
     cluster.run(ms=1500)
-    assert jobs(cluster)[1].output == ""
-    cluster.run(ms=1000)
-    assert [(job.output, job.exit_code) for job in jobs(cluster)] == [("", 0), ("mine\n", 0)]
+    assert (first.done, second.output) == (False, "")
+    assert (second.result(), first.done) == ("mine", True)
+
+
+def test_a_lock_with_a_program_returns_when_that_has_ended():
+    cluster = whole()
+    assert cluster.etcdctl("lock db -- sh -c 'sleep 1; echo hi'") == "hi"
     with pytest.raises(RequestRejectedError, match="exit status 1"):
-        cluster.etcdctl("lock db false")
+        cluster.etcdctl("lock db -- sh -c 'sleep 1; false'")
+
+
+def test_a_program_can_release_a_lock_and_go_back():
+    cluster = whole()
+    holder = cluster.etcdctl("lock db", wait=False)
+    cluster.run_until(lambda: holder.output)
+    held = cluster.trace()[-1]
+    waiter = cluster.etcdctl("lock db echo mine", wait=False)
+    holder.cancel()
+    assert waiter.result() == "mine"
+    cluster.back(to=held)
+    assert not holder.done
+    with pytest.raises(UserError, match="has undone the command"):
+        waiter.result()
+
+
+def test_a_programs_member_is_constructed_once_for_each_start_and_can_be_loaded(tmp_path):
+    started = []
+
+    class Counted(Member):
+        def __init__(self, *arguments):
+            started.append(self)
+            super().__init__(*arguments)
+
+    cluster = TinyCluster(layers=True, member=Counted)
+    cluster.put("a", "1", ttl=5)
+    assert len(started) == 3
+    cluster.save(tmp_path / "a.run")
+    assert TinyCluster.load(tmp_path / "a.run", member=Counted).get("a") == "1"
+
+
+@pytest.mark.parametrize(("old", "new"), [(".queue", ".calls"), ("next_round", "coming_round")])
+def test_a_copy_may_rename_the_parts_of_its_rounds(old, new, tmp_path):
+    folder = copy_with(tmp_path, "__init__.py", "")
+    files = [file for file in folder.rglob("*.py") if old in file.read_text("utf-8")]
+    assert files
+    for file in files:
+        file.write_text(file.read_text("utf-8").replace(old, new), "utf-8")
+    cluster = TinyCluster(folder, v3=True)
+    lease = cluster.grant_lease(ttl_s=5)
+    cluster.put("a", "1", lease=lease)
+    cluster.keep_alive(lease)
+    assert cluster.get("a") == "1"
+    cluster._run.draw()
 
 
 def test_renewals_keep_a_lease_and_do_not_change_the_api_of_the_next_command():

@@ -92,7 +92,7 @@ class Step:
     faults: Faults = field(default_factory=Faults)
     """Those after the step."""
     has_lying_disk: bool = False
-    """Whether the member had one before the step."""
+    """Whether the member's disk reports an fsync falsely in this step, or has done so before."""
     is_ruled_out: Callable[[Entry], bool] = lambda _: False
     """Whether an entry conflicts with a committed one."""
 

@@ -29,6 +29,8 @@ class EtcdctlJob:
     client: str
     is_endless: bool
     """Whether it may go on until Ctrl+C. A user would give it a terminal of its own."""
+    has_program: bool
+    """Whether it is a `lock` that ends with its program."""
     output: str = ""
     """All that it has printed, to either stream."""
     is_busy: bool = True

@@ -5,6 +5,7 @@ can have too: before its loop takes an input, during an fsync, and on a slow soc
 """
 
 from collections.abc import Awaitable, Callable
+from contextlib import suppress
 from contextvars import ContextVar, copy_context
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -159,10 +160,7 @@ class Machine:
                     if sources.is_whole:
                         state = with_both_stores(state, self.member)
                     state = state.sharing(self.state)
-                if self.rounds:
-                    reads, leases = self.rounds.observe()
-                    if reads or leases:
-                        state = replace(state, read_round=reads, lease_round=leases)
+                state = self._with_rounds(state)
                 state = self.world.rosters.complete(state, self.member)
                 stall = find_stall(self)
                 self.state = replace(state, stall=stall) if stall else state
@@ -211,7 +209,9 @@ class Machine:
                 self._gate_inputs(member)
                 self.member = member
                 if world.sources.is_whole:
-                    self.rounds = Rounds(self, member)
+                    self.rounds = None
+                    with suppress(AttributeError):  # see `_with_rounds`
+                        self.rounds = Rounds(self, member)
                 self.disk.is_starting = False
                 await member.run()
                 if not world.sources.is_whole:
@@ -223,6 +223,13 @@ class Machine:
                 self._fail(error)
         finally:
             modules.unload()
+
+    def _with_rounds(self, state: State) -> State:
+        try:
+            reads, leases = self.rounds.observe() if self.rounds else (None, None)
+        except AttributeError:  # only captions need the rounds, so a copy may rename their parts
+            return state
+        return replace(state, read_round=reads, lease_round=leases) if reads or leases else state
 
     def _new_member(self) -> Any:  # noqa: ANN401 (a student's class)
         world = self.world

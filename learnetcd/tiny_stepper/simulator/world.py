@@ -314,6 +314,13 @@ class World:
         else:
             self._true_disks.pop(name, None)
 
+    def has_lied(self, name: str) -> bool:
+        """Whether a member's disk has reported an fsync of data that it has not saved."""
+        true_disk = self._true_disks.get(name)
+        if true_disk is None:
+            return False
+        return true_disk.durable_files() != self.machines[name].disk.durable_files()
+
     async def set_timers(self, timeouts_ms: Sequence[tuple[str, int]]) -> None:
         """Restart some election timers, as if their members had drawn these timeouts."""
         for name, timeout_ms in timeouts_ms:

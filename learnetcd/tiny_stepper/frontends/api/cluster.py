@@ -9,7 +9,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Self
 
 from learnetcd.errors import (
-    OutcomeUnknownError,
     RequestRejectedError,
     UserError,
     unknown_name_error,
@@ -27,6 +26,7 @@ from learnetcd.tiny_stepper.frontends.api.alternatives import (
     explains_options,
     missing_attribute_error,
 )
+from learnetcd.tiny_stepper.frontends.api.commands import TinyCommand
 from learnetcd.tiny_stepper.frontends.api.explanations import explain_request, explain_role
 from learnetcd.tiny_stepper.frontends.api.handles import TinyMember
 from learnetcd.tiny_stepper.frontends.api.network import TinyNetwork
@@ -41,7 +41,7 @@ from learnetcd.tiny_stepper.frontends.api.settings import (
 from learnetcd.tiny_stepper.narration.beats.moment import Command, etcdctl_command, restoring
 from learnetcd.tiny_stepper.runs.run import title_of
 from learnetcd.tiny_stepper.simulator.backups import check_backup
-from learnetcd.tiny_stepper.simulator.client import CLIENT, Response, status_of
+from learnetcd.tiny_stepper.simulator.client import CLIENT, Response
 from learnetcd.tiny_stepper.simulator.loading.modules import peer_url
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.state import newest_roster
@@ -202,11 +202,11 @@ class TinyCluster(TinyNetwork):
         return super().on(*given, where=where, once=once)
 
     @corrects_guesses
-    def etcdctl(self, line: str) -> str:
+    def etcdctl(self, line: str, *, wait: bool = True) -> Any:  # noqa: ANN401 (as in `put`)
         """Run a command such as `mkdir /a`, and return its output or raise `RequestError`.
 
         One that would wait for Ctrl+C, such as `lock db`, returns its output so far, and goes on.
-        It needs whole members.
+        With `wait=False`, return a `TinyCommand` at once. It needs whole members.
         """
         from learnetcd.tiny_stepper.runs.prompt import actions, commands  # lazy: see there
 
@@ -216,22 +216,15 @@ class TinyCluster(TinyNetwork):
         state = moment.states.get(moment.leader)
         parsed = commands.parse_one(text, prefers_v2=not moment.uses_v3, state=state)
         self._forbid_hook()
+        if actions.is_restore(parsed) and not wait:
+            raise UserError("A restore has ended when it returns, so leave out wait=False.")
         name = "" if actions.is_restore(parsed) else self._choose_member().name
         for command in actions.commands_for(parsed, name, CLIENT, self._run.moment):
             self._perform(command)
-        return self._output_of(len(moment.jobs), text) if command.line else Output("")
-
-    def _output_of(self, position: int, line: str) -> Output:
-        failure = f"`{line}` got no response"
-        self._settle(lambda: not self._run.moment.is_serving(position), failure)
-        job = self._run.moment.jobs[position]
-        output = job.output.rstrip("\n")
-        if not job.exit_code:
-            return Output(output)
-        for sent in self._run.moment.requests:
-            if sent.job == job.number and status_of(sent) == "unknown":
-                raise OutcomeUnknownError(f"The outcome of `{line}` is unknown. {output}")
-        raise RequestRejectedError(output)
+        if not command.line:
+            return Output("")
+        started = TinyCommand(self, text, len(moment.jobs))
+        return started._outcome() if wait else started
 
     def client(
         self, name: str, member: TinyMember | str | None = None, latency_ms: arguments.Duration = 1

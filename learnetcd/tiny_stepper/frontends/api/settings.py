@@ -100,7 +100,7 @@ def saved_sources(
         member=member,
         snapshot_count=settings.get("snapshot_count") or None,
         v3=bool(settings.get("v3")),
-        layers=bool(settings.get("layers")) and not member,  # v3 alone has whole members too
+        layers=bool(settings.get("layers")),
         edit=edit,
     )
     latency_ms = settings.get("latency_ms", 0)

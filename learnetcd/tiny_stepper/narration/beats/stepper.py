@@ -57,7 +57,8 @@ class Stepper:
         pending = set(world.pending)
         held = {packet for packet in world.packets if packet.is_held}
         cuts = world.faults.cuts
-        step.has_lying_disk = world.faults.disk_of(step.name) == "lying"
+        is_lying = step.cause == "fsync" and world.faults.disk_of(step.name) == "lying"
+        step.has_lying_disk = is_lying or world.has_lied(step.name)
         files = {name: machine.files for name, machine in world.machines.items()}
         if cause:
             await cause()

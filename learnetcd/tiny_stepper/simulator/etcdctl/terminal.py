@@ -54,8 +54,17 @@ class Terminal:
     def job(self) -> EtcdctlJob:
         """How far it has come."""
         invocation = self.invocation
-        who = self.number, invocation.title, self._name, self.client, invocation.is_endless
-        return EtcdctlJob(*who, self._output, self._main.client.is_busy, self._exit_code)
+        return EtcdctlJob(
+            self.number,
+            invocation.title,
+            self._name,
+            self.client,
+            is_endless=invocation.is_endless,
+            has_program=invocation.verb.name == "lock" and len(invocation.arguments) > 1,
+            output=self._output,
+            is_busy=self._main.client.is_busy,
+            exit_code=self._exit_code,
+        )
 
     async def run(self) -> None:
         """Run the command until it ends."""

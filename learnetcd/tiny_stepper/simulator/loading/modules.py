@@ -127,7 +127,8 @@ class Modules:
             self._module("v3.messages")
             for name in "member", "wal":  # those have imported them only for their annotations
                 del sys.modules[self._modules.pop(name).__name__]
-        is_shared = sources.own_modules.issubset(self._modules)
+        # A given class is put into the module `member`, where recovery must not see it.
+        is_shared = sources.own_modules.issubset(self._modules) and not sources.member
         trial = self if is_shared else self.fork()  # report now what no member could import
         try:
             # Hidden code creates no file, so only a member can tell whether one is missing.

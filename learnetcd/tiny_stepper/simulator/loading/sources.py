@@ -130,7 +130,7 @@ class Sources:
         One that connects in another way than ours is not run, because it might use a real socket.
         """
         text = self.texts[self.paths["server"]]
-        return text != released_texts()["server.py"] and "trio.open_tcp_stream(" in text
+        return text != released_texts()["server.py"] and "open_tcp_stream(" in text
 
     def line(self, path: str, number: int) -> str:
         """One line, without its indentation and its comment."""
