@@ -12,6 +12,7 @@ from learnetcd.tiny_stepper.narration.beats import frames
 from learnetcd.tiny_stepper.narration.beats.stepper import Stepper
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import Request
+from learnetcd.tiny_stepper.simulator.faults import both_ways
 from learnetcd.tiny_stepper.simulator.host import Host
 from learnetcd.tiny_stepper.simulator.loading.sources import released_sources
 from learnetcd.tiny_stepper.simulator.machine import NAMES
@@ -65,10 +66,12 @@ async def _perform(stepper: Stepper, action: str) -> AsyncIterator[Step]:
             for packet in world.packets:
                 if (packet.message.sender, packet.message.receiver) == (sender, receiver):
                     yield await stepper.advance(packet)
-        case "cut", *names:
-            yield await stepper.take(Step("partition"), partial(world.cut, {frozenset(names)}))
+        case "cut", first, second:
+            yield await stepper.take(
+                Step("partition"), partial(world.cut, both_ways(first, second))
+            )
         case ("heal",):
-            yield await stepper.take(Step("heal"), partial(world.cut, set()))
+            yield await stepper.take(Step("heal"), partial(world.cut, frozenset()))
         case "put", name, assignment:
             key, value = assignment.split("=")
             send = partial(world.request, Request(len(world.requests) + 1, name, "put", key, value))

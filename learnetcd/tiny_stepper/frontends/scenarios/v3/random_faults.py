@@ -116,10 +116,10 @@ class Clients:
             if watch.response.state == "waiting":
                 yield Command("cancel", watch.name, request=watch.id)
         if running := [name for name, state in moment.states.items() if state.is_up]:
-            watch = v3_command(
+            resumed = v3_command(
                 api.Watch(api.Keys(), revision + 1), self._random.choice(running), "Bob"
             )
-            yield replace(watch, options={"progress": "true"})
+            yield replace(resumed, options={"progress": "true"})
 
     @property
     def _watches(self) -> list[Request]:
