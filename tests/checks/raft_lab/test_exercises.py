@@ -11,6 +11,7 @@ from learnetcd.checks.raft_lab.servers import check_servers
 from learnetcd.checks.tiny.editions import FOLDER
 from learnetcd.cli import main
 from learnetcd.tiny import raft
+from learnetcd.util.edits import RELEASED
 from learnetcd.view_model import run
 from learnetcd_lessons.checks.lab import film_failure
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -33,9 +34,9 @@ def mine(tmp_path, monkeypatch) -> Path:
     return folder.path_of(tmp_path, "18.4")
 
 
-def test_the_copy_is_complete_and_its_stub_has_the_real_records_and_messages(mine):
-    copied = {path.relative_to(mine.parent) for path in mine.parent.rglob("*") if path.is_file()}
-    assert copied == {path.relative_to(FOLDER) for path in FOLDER.rglob("*.py")}
+def test_the_copy_is_the_core_and_its_stub_has_the_real_records_and_messages(mine):
+    copied = {path.name for path in mine.parent.rglob("*") if path.is_file()}
+    assert copied == {*RELEASED, "__init__.py", "__main__.py", "outboxes.py"}
     stub = Program.load(mine).source
     for kind in (
         raft.HardState,

@@ -136,9 +136,9 @@ def _parse_v3(verb: Verb, words: list[str]) -> tuple[dict[str, Value], list[str]
         if flag in flags:
             raise not_at_this_prompt(f"--{flag}")
     if verb.name == "del" and len(arguments) > 1:
-        flags.setdefault("range", True)  # Differs: without it, etcdctl warns, and waits 2 s
+        flags.setdefault("range", True)  # or etcdctl would warn, and wait 2 s
     if flags.get("count-only"):
-        flags.setdefault("write-out", "fields")  # Differs: etcdctl demands that
+        flags.setdefault("write-out", "fields")  # the only format in which etcdctl counts
     is_interactive = flags.pop("interactive", False)  # the prompt asks for a txn's parts itself
     if is_interactive and verb.name == "watch":
         raise UserError("A watch takes no -i here. Type `watch KEY` for each key.")
