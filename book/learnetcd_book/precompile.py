@@ -8,10 +8,13 @@ the bytecode of our packages against a hash of the source, and ignores it if the
 import json
 import marshal
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from importlib import import_module
 from importlib.util import MAGIC_NUMBER, cache_from_source, source_hash
+from pathlib import Path
 from zipfile import ZIP_DEFLATED, ZipFile
+
+from learnetcd_book.source_archive import read_archive, write_archive
 
 # The flags of a `.pyc` file that say whether Python compares it with its source (PEP 552).
 UNCHECKED_HASH = 0b01
@@ -28,16 +31,16 @@ COMMON_REQUESTS: tuple[dict[str, object], ...] = (
 
 
 def add_bytecode(standard_library: str, source: str) -> None:
-    """Add `.pyc` files to the zip archives of the standard library and of our packages."""
+    """Add `.pyc` files to the archives of the standard library and of our packages."""
     rehearse_visit()
     # The standard library never changes. It stays zipped, so its bytecode goes next to the source.
     with ZipFile(standard_library, "a", ZIP_DEFLATED) as archive:
-        for name in list(imported_files(archive)):
+        for name in list(imported_files(archive.namelist())):
             archive.writestr(f"{name}c", compile_to_pyc(archive.read(name), name, UNCHECKED_HASH))
-    with ZipFile(source, "a", ZIP_DEFLATED) as archive:
-        for name in list(imported_files(archive)):
-            bytecode = compile_to_pyc(archive.read(name), name, CHECKED_HASH)
-            archive.writestr(cache_from_source(name), bytecode)
+    files = read_archive(Path(source))
+    for name in list(imported_files(files)):
+        files[cache_from_source(name)] = compile_to_pyc(files[name], name, CHECKED_HASH)
+    write_archive(Path(source), files)
 
 
 def rehearse_visit() -> None:
@@ -49,10 +52,10 @@ def rehearse_visit() -> None:
         page.reply(json.dumps({"cluster": 0, **request}))
 
 
-def imported_files(archive: ZipFile) -> Iterator[str]:
-    """Yield the names of the archive's modules that have been imported."""
+def imported_files(names: Iterable[str]) -> Iterator[str]:
+    """Yield those of an archive's modules that have been imported."""
     paths = {getattr(module, "__file__", None) or "" for module in list(sys.modules.values())}
-    for name in archive.namelist():
+    for name in names:
         if name.endswith(".py") and any(path.endswith(f"/{name}") for path in paths):
             yield name
 

@@ -9,24 +9,22 @@ The simulator, sessions and pictures need only the standard library. The one oth
 page gets is PyYAML, with which a kubeadm node reads its manifests.
 """
 
-import gzip
 import hashlib
-import json
 import re
 import shutil
 import subprocess
 import sys
 import tarfile
 import tempfile
-import zipfile
-from collections.abc import Container
+from collections.abc import Container, Iterator
 from importlib.metadata import distribution
 from importlib.resources import as_file, files
-from pathlib import Path, PurePosixPath
+from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.util.edits import is_replaced, read_original
 from learnetcd_book import no_sockets
+from learnetcd_book.source_archive import read_archive, write_archive
 
 PYODIDE = "314.0.8"
 RUNTIME = (
@@ -34,10 +32,8 @@ RUNTIME = (
 )  # fmt: skip
 """The files that a browser needs."""
 
-SOURCE = "learnetcd.zip"
-"""Our own packages, for the notebooks."""
-BUNDLE = "learnetcd.bundle"
-"""The same files for the pages, in a format that a browser unpacks much faster."""
+SOURCE = "learnetcd.tgz"
+"""Our own packages. See `source_archive`."""
 WORKER_SCRIPTS = ("worker.js", "snapshot.js")
 PACKAGES = ("learnetcd", "learnetcd_tui", "learnetcd_lessons", "learnetcd_book")
 OMITTED_FOLDERS = (
@@ -57,7 +53,7 @@ PRECOMPILE = f"""
 import {{ loadPyodide }} from "./pyodide.mjs";
 const python = await loadPyodide();
 python.mountNodeFS("/site", process.cwd());
-python.unpackArchive(python.FS.readFile("/site/{SOURCE}"), "zip");
+python.unpackArchive(python.FS.readFile("/site/{SOURCE}"), "gztar");
 const {{ add_bytecode }} = python.pyimport("learnetcd_book.precompile");
 add_bytecode("/site/python_stdlib.zip", "/site/{SOURCE}");
 """
@@ -76,7 +72,6 @@ def install_runtime(folder: Path, pyodide: Path | None = None) -> None:
     pack_source(folder / SOURCE)
     if node := shutil.which("node"):
         precompile(node, folder)
-    write_bundle(folder)
     write_worker_scripts(folder)
 
 
@@ -131,34 +126,30 @@ def copy_runtime(pyodide: Path, folder: Path) -> None:
 
 
 def pack_source(path: Path) -> None:
-    """Zip the installed learnetcd packages and PyYAML, along with stubs for the unavailable ones.
+    """Pack the installed learnetcd packages and PyYAML, along with stubs for the unavailable ones.
 
     Bytecode in an existing archive is kept.
     """
-    contents: dict[str, bytes | str] = dict.fromkeys(no_sockets.STUB_FILES, no_sockets.STUB_SOURCE)
+    old = read_archive(path) if path.is_file() else {}
+    contents = {name: content for name, content in old.items() if name.endswith(".pyc")}
+    contents |= dict.fromkeys(no_sockets.STUB_FILES, no_sockets.STUB_SOURCE.encode())
     contents |= pyyaml_files()
-    if path.is_file():
-        with zipfile.ZipFile(path) as old:
-            compiled = [name for name in old.namelist() if name.endswith(".pyc")]
-            contents |= {name: old.read(name) for name in compiled}
+    for package in PACKAGES:
+        contents.update(package_files(package))
     new = path.with_suffix(".new")
-    with zipfile.ZipFile(new, "w", zipfile.ZIP_DEFLATED, compresslevel=9) as archive:
-        for name, content in contents.items():
-            archive.writestr(name, content)
-        for package in PACKAGES:
-            _add_package(archive, package)
+    write_archive(new, contents)
     new.replace(path)
 
 
-def _add_package(archive: zipfile.ZipFile, package: str) -> None:
-    """Add the source and data files of an installed package to an archive."""
+def package_files(package: str) -> Iterator[tuple[str, bytes]]:
+    """Yield the name and the contents of each source or data file of an installed package."""
     with as_file(files(package)) as root:
-        for file in sorted(root.rglob("*")):
-            name = Path(package) / file.relative_to(root)
+        for file in root.rglob("*"):
+            name = (Path(package) / file.relative_to(root)).as_posix()
             if is_replaced(file):
-                archive.writestr(name.as_posix(), read_original(file))
+                yield name, read_original(file).encode()
             elif file.is_file() and file.parent.name not in OMITTED_FOLDERS:
-                archive.write(file, name)
+                yield name, file.read_bytes()
 
 
 def pyyaml_files() -> dict[str, bytes]:
@@ -171,25 +162,6 @@ def pyyaml_files() -> dict[str, bytes]:
         if file.name == "LICENSE":
             contents["yaml/LICENSE"] = file.read_binary()
     return dict(sorted(contents.items()))
-
-
-def write_bundle(folder: Path) -> None:
-    """Copy the files of the zip archive to the bundle, which `theme/worker.js` reads.
-
-    The bundle is compressed with gzip. Its first line is JSON with a digest of the files and the
-    size of each, after the names of their folders. The contents of the files follow.
-    """
-    with zipfile.ZipFile(folder / SOURCE) as archive:
-        contents = {name: archive.read(name) for name in sorted(archive.namelist())}
-    folders: set[str] = set()
-    for name in contents:
-        *parents, _root = PurePosixPath(name).parents
-        folders.update(f"{parent}/" for parent in parents)
-    sizes = dict.fromkeys(sorted(folders), 0) | {name: len(data) for name, data in contents.items()}
-    body = b"".join(contents.values())
-    version = hashlib.sha256(json.dumps(sizes).encode() + body).hexdigest()
-    header = json.dumps({"version": version, "sizes": sizes})
-    (folder / BUNDLE).write_bytes(gzip.compress(f"{header}\n".encode() + body, compresslevel=6))
 
 
 def precompile(node: str, folder: Path) -> None:

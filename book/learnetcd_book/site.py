@@ -53,5 +53,4 @@ def add_python(work: Workspace, html: Path, pyodide: Path | None) -> None:
         add_editor = partial(code_editor.install_editor, html / "_static" / "editor")
         work.run_once("Adding the editor", inputs="", work=add_editor)
     python_runtime.pack_source(python / python_runtime.SOURCE)  # a chapter may have changed
-    python_runtime.write_bundle(python)
     notebook_lab.update(html / "lab", python, notebooks)

@@ -2,9 +2,9 @@
 
 import json
 import re
+import shutil
 import subprocess
 import sys
-import zipfile
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -173,9 +173,8 @@ def test_wrong_code_comes_with_its_run_at_the_step_before_the_mistake(lessons_di
 
 
 def test_the_source_for_a_page_needs_only_the_standard_library(tmp_path: Path):
-    python_runtime.pack_source(tmp_path / "source.zip")
-    with zipfile.ZipFile(tmp_path / "source.zip") as source:
-        source.extractall(tmp_path)
+    python_runtime.pack_source(tmp_path / python_runtime.SOURCE)
+    shutil.unpack_archive(tmp_path / python_runtime.SOURCE, tmp_path)
     program = "from learnetcd_book import in_page, exercises_in_page\n"
     program += "from learnetcd.stepping.prompt.kubeadm.manifest import *; parse(original(ETCD))"
     command = [sys.executable, "-E", "-S", "-c", program]

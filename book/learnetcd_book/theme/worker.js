@@ -54,21 +54,31 @@ function storage(FS) {
   };
 }
 
-// Downloads our own packages (`write_bundle` in `python_runtime.py` describes the format).
+const BLOCK = 512; // a tar file consists of such blocks
+
+// Downloads our own packages (`source_archive.py` describes the archive).
 async function fetchBundle() {
-  const response = await fetch("learnetcd.bundle");
+  const response = await fetch("learnetcd.tgz");
   const bytes = await new Response(response.body.pipeThrough(new DecompressionStream("gzip"))).arrayBuffer();
-  const start = new Uint8Array(bytes).indexOf("\n".charCodeAt(0)) + 1;
-  const { version, sizes } = JSON.parse(new TextDecoder().decode(bytes.slice(0, start)));
-  return { version, sizes, contents: new Uint8Array(bytes, start) };
+  const [version, ...files] = filesOfTar(new Uint8Array(bytes));
+  return { version: new TextDecoder().decode(version.content), files };
 }
 
-function writeFiles(FS, { sizes, contents }) {
-  let offset = 0;
-  for (const [path, size] of Object.entries(sizes)) {
+// Each file has a ustar header. A block of zeros ends the archive.
+function* filesOfTar(bytes) {
+  const decoder = new TextDecoder();
+  for (let start = 0; bytes[start]; ) {
+    const field = (offset, length) => decoder.decode(bytes.subarray(start + offset, start + offset + length)).split("\0")[0];
+    const [name, prefix, size] = [field(0, 100), field(345, 155), parseInt(field(124, 12), 8)];
+    yield { path: prefix ? `${prefix}/${name}` : name, content: bytes.subarray(start + BLOCK, start + BLOCK + size) };
+    start += BLOCK + Math.ceil(size / BLOCK) * BLOCK;
+  }
+}
+
+function writeFiles(FS, { files }) {
+  for (const { path, content } of files) {
     if (path.endsWith("/")) FS.mkdir(path);
-    else FS.writeFile(path, contents.subarray(offset, offset + size), { canOwn: true });
-    offset += size;
+    else FS.writeFile(path, content, { canOwn: true });
   }
 }
 

@@ -70,7 +70,7 @@ def test_an_action_follows_once_python_has_loaded_after_failed_downloads(site: s
         "pyodide.asm.mjs": lambda route: route.abort(),
         "pyodide.asm.wasm": lambda route: route.abort(),
         "python_stdlib.zip": lambda route: route.fulfill(status=503),
-        "learnetcd.bundle": lambda route: route.fulfill(body="cut short"),
+        "learnetcd.tgz": lambda route: route.fulfill(body="cut short"),
     }
     page.goto(f"{site}/scene.html")
     page.locator(".member").first.click()

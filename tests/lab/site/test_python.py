@@ -11,6 +11,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from learnetcd.checks.bench import site as bench
 from learnetcd_book import python_runtime
+from learnetcd_book.source_archive import read_archive, write_archive
 from learnetcd_lessons.content.unnumbered import HOUR
 from tests.lab import play_everything
 from tests.lab.conftest import PAGE_ERRORS
@@ -54,12 +55,12 @@ def test_reading_a_page_loads_no_python(path: str, site: str, page: Page):
 
 def test_the_first_click_that_needs_python_starts_it_and_is_queued(site: str, page: Page):
     held = []
-    page.context.route("**/learnetcd.bundle", lambda route: held.append(route))
+    page.context.route("**/learnetcd.tgz", lambda route: held.append(route))
     page.goto(f"{site}/scene.html")
     page.get_by_role("button", name="Next", exact=True).click()
     page.locator(".member.candidate").click()
     assert python_requests() == []
-    with page.expect_request("**/learnetcd.bundle"):
+    with page.expect_request("**/learnetcd.tgz"):
         page.get_by_role("button", name="Crash S2").click()
     expect(page.locator(".le-stage")).to_contain_text("Waiting for Python")
     held[0].continue_()
@@ -89,12 +90,11 @@ def test_a_step_while_python_opens_the_run_is_kept(site: str, page: Page):
 
 
 def test_the_modules_of_a_page_come_with_their_bytecode(folder: Path):
-    for archive, name in (
-        ("learnetcd.zip", "learnetcd/etcd/raft/__pycache__/log.cpython-314.pyc"),
-        ("python_stdlib.zip", "dataclasses.pyc"),
-    ):
-        with ZipFile(folder / "_static" / "python" / archive) as packed:
-            assert name in packed.namelist()
+    python = folder / "_static" / "python"
+    files = read_archive(python / python_runtime.SOURCE)
+    assert "learnetcd/etcd/raft/__pycache__/log.cpython-314.pyc" in files
+    with ZipFile(python / "python_stdlib.zip") as packed:
+        assert "dataclasses.pyc" in packed.namelist()
 
 
 UNTIL_NEW_SNAPSHOT = """async ({ oldVersion, damage, longestMs }) => {
@@ -126,7 +126,7 @@ def test_a_later_visit_restores_a_snapshot_unless_it_is_stale_or_damaged(
 ):
     shutil.copytree(folder, tmp_path, dirs_exist_ok=True, ignore=shutil.ignore_patterns("lab"))
     python = tmp_path / "_static" / "python"
-    os.utime(python / python_runtime.BUNDLE, (1e9, 1e9))  # browsers cache an old file for long
+    os.utime(python / python_runtime.SOURCE, (1e9, 1e9))  # browsers cache an old file for long
 
     def visit_restores_snapshot() -> bool:
         page.goto(f"{address}/scene.html")
@@ -139,13 +139,9 @@ def test_a_later_visit_restores_a_snapshot_unless_it_is_stale_or_damaged(
         version = page.evaluate(UNTIL_NEW_SNAPSHOT, {"longestMs": PYTHON_MS})
         assert visit_restores_snapshot()
 
-        with ZipFile(python / python_runtime.SOURCE) as archive:
-            files = {name: archive.read(name) for name in archive.namelist()}
+        files = read_archive(python / python_runtime.SOURCE)
         files["learnetcd_book/in_page.py"] += REBUILT_REPLY
-        with ZipFile(python / python_runtime.SOURCE, "w") as archive:
-            for name, content in files.items():
-                archive.writestr(name, content)
-        python_runtime.write_bundle(python)
+        write_archive(python / python_runtime.SOURCE, files)
         assert not visit_restores_snapshot()
         page.get_by_role("tab", name="More").click()
         expect(page.get_by_text("Link to this run")).to_have_attribute("href", re.compile("#new"))

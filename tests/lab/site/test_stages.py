@@ -61,7 +61,7 @@ def test_a_scene_plays_from_its_start(folder: Path, page: Page):
 def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str, page: Page):
     page.emulate_media(reduced_motion="reduce")
     held = []
-    page.context.route("**/learnetcd.bundle", lambda route: held.append(route))
+    page.context.route("**/learnetcd.tgz", lambda route: held.append(route))
     page.goto(f"{site}/transcript.html")
     field, log = page.get_by_role("textbox", name="etcdctl command"), page.get_by_role("log")
     expect(page.locator(".upcoming")).to_contain_text("$ etcdctl get color --rev=4")
@@ -69,7 +69,7 @@ def test_a_transcript_runs_in_place_and_takes_the_readers_own_commands(site: str
     expect(log).to_be_empty()  # although the transcript before it has run
     expect(page.locator(".board")).to_contain_text("read at 4")  # what its commands lead to
 
-    with page.expect_request("**/learnetcd.bundle"):
+    with page.expect_request("**/learnetcd.tgz"):
         field.press("Enter")
     field.press_sequentially("put note '<b>early</b>'")
     field.press("Enter")
