@@ -21,6 +21,7 @@ from learnetcd.tiny_stepper.simulator.loading.sources import FOLDER, read_source
 from learnetcd.view_model.facts.quorum import standing_meters
 from learnetcd.view_model.pictures import INSIDE
 from learnetcd.view_model.target import Target
+from learnetcd_tui.app.etcdctl_prompt import parse_at, send_input
 from learnetcd_tui.players.tiny_controller import TinyController
 from tests.tiny_stepper.copies import copy_with, play_until
 from tests.tiny_stepper.projects import PRE_VOTE_AS_FOLLOWER, copy_of
@@ -318,3 +319,40 @@ def test_deleting_a_line_about_members_opens_the_run_that_needed_it(tmp_path):
         pass
     assert "2 of 4 copies" in search.found.failure
     assert "majorities overlap" in search.found.purpose
+
+
+def type_at(controller, line):
+    """Type a command in the TUI, and return its report."""
+    moment = controller.run.moment
+    name = moment.leader or "S1"
+    return send_input(controller, name, parse_at(moment, name, line), controller.perform)
+
+
+def after_typing(*lines):
+    controller = TinyController(open_run(layers=True))
+    while not controller.run.moment.has_caught_up:
+        controller.next()
+    for line in lines:
+        type_at(controller, line)
+    return controller
+
+
+def test_a_restore_is_shown_with_its_own_reason_and_the_restored_keys():
+    controller = after_typing("put a 1", "snapshot save b", "set /late 1", "snapshot restore b")
+    beat = controller.view().beat
+    assert "S1, S2 and S3 get the backup" in beat.caption
+    assert "written after it is gone" in beat.why
+    assert controller.run.moment.uses_v3
+    assert controller.run.moment.beat.why == beat.why
+    kinds = [occurrence.kind for occurrence in beat.occurrences]
+    assert (kinds.count("new-cluster"), kinds.count("lost-entries")) == (3, 0)
+
+
+def test_a_restored_member_keeps_its_name_and_its_url():
+    controller = after_typing("member add m4 http://m4:7001", "backup --backup-dir b")
+    type_at(controller, "restore --backup-dir b")
+    type_at(controller, "set /a 1")
+    assert "name=m4 peerURLs=http://m4:7001" in type_at(controller, "member list").output
+    while not controller.run.moment.has_caught_up:
+        controller.next()
+    assert controller.run.moment.states["S4"].store == {"a": "1"}

@@ -231,7 +231,7 @@ class Machine:
         if own is None:
             return self.modules.new_member(self.name, [self.name, list(self.peers)], *parts)
         us = self.modules.transport.Identity(
-            own.cluster_id, own.id, own.url, self._label(), [client_url(self.name)]
+            own.cluster_id, own.id, own.url, self.label, [client_url(self.name)]
         )
         undrawn = self.random.getstate()
         member = self.modules.new_member(self.name, [us], *parts)
@@ -242,14 +242,15 @@ class Machine:
             member.raft.set_voters(voters)
         return member
 
-    def _label(self) -> str:
+    @property
+    def label(self) -> str:
         """Its `--name`, which the user has given to `member add`."""
         own = self.world.rosters.identities[self.name]
         additions = (one for one in reversed(self.world.requests) if one.operation == "member add")
         labels = (
             one.key for one in additions if one.value == own.url and one.response.state != "failed"
         )
-        return self.name if own.id == self.name else next(labels, self.name)
+        return self.name if self.name in self.world.sources.names else next(labels, self.name)
 
     async def _write_wal(self, records: Callable[[Modules], list[object]]) -> None:
         modules = self.world.modules.fork()

@@ -49,9 +49,9 @@ class Rosters:
         self.members = list(listed)
         self._founders[self.cluster] = len(listed)
         self._names |= {(self.cluster, name): name for name in listed}
-        self.identities |= {
-            name: Identity(name, peer_url(name), self.cluster, cluster_id) for name in names
-        }
+        for name in names:
+            url = self.identities[name].url if name in self.identities else peer_url(name)
+            self.identities[name] = Identity(name, url, self.cluster, cluster_id)
 
     def notice(self, name: str, roster: Any) -> None:  # noqa: ANN401 (a copy's class)
         """Give a machine to each new member in the roster that a member goes by."""

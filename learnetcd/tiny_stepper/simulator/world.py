@@ -162,15 +162,16 @@ class World:
 
     @property
     def uses_v3(self) -> bool:
-        """Whether v3's store is the one that a client has last used, or else the one with keys."""
-        for request in reversed(self.requests):
-            if not (request.operation or request.is_follow_up):
-                return bool(request.v3)
+        """Whether v3's store is the one last used in this cluster, or else the one with keys."""
+        uses = (one for one in reversed(self.requests) if not (one.operation or one.is_follow_up))
+        latest = next(uses, None)
+        if latest and latest.id > self.forgotten:
+            return bool(latest.v3)
         keyspace = self.furthest.keyspace
         has_v3_keys = bool(keyspace and keyspace.history)
         if has_v3_keys != bool(self.furthest.store):  # from a backup
             return has_v3_keys
-        return self.sources.prefers_v3
+        return bool(latest.v3) if latest else self.sources.prefers_v3
 
     @property
     def packets(self) -> list[Packet]:
@@ -332,7 +333,12 @@ class World:
         def found(modules: Modules) -> tuple[int, object]:
             state = modules.new_state()
             state.restore(data)
-            return modules.found(listed, token, state)
+            snapshot: Any
+            cluster_id, snapshot = modules.found(listed, token, state)
+            for name in listed:  # each keeps its --name and its URL
+                state.roster.names[name] = self.machines[name].label
+                state.roster.urls[name] = self.rosters.identities[name].url
+            return cluster_id, replace(snapshot, data=state.snapshot())
 
         try:
             cluster_id, _ = self._compute(found)

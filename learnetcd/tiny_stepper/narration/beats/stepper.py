@@ -175,6 +175,10 @@ class Stepper:
             journal.statuses[name] = _status(step.new)
         if name in step.failures or step.cause == "start":
             return
+        if step.new.cluster != step.old.cluster:  # the backup has replaced its log
+            journal.handle(name)
+            journal.note(name, "new-cluster")
+            journal.statuses[name] = _status(step.new)
         if step.new.has_left and step.old.is_up:
             journal.stop(name, "stopped")
         if step.cause == "fsync" and step.gate and step.gate.name == name and not step.saved:

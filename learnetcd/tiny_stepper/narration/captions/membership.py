@@ -44,6 +44,10 @@ REMOVED_RULE = (
     "It stops only on their word, which shows that they no longer need its vote."
 )
 BACKUP_RULE = "A member waits up to a second to catch up, and then copies its store."
+RESTORE_RULE = (
+    "A backup has no log and no votes, and whatever was written after it is gone. The new "
+    "cluster has a new ID, so that no old member can take part."
+)
 OPERATIONS = {
     "member list": ("handle", "A member lists its own roster, which may be behind."),
     "member add": ("add", "A member first catches up with the log, and checks that all are up."),
@@ -84,6 +88,8 @@ def explain(step: Step) -> Explanation | None:
         return _operation(step, step.request)
     if step.old.is_new and step.new.is_up:
         return _first_start(step)
+    if step.cause == "restart" and step.new.cluster and step.new.roster and not step.new.term:
+        return _start_from_backup(step)
     if step.old.is_up and step.new.has_left:
         caption = compose("{who} has been removed, and its process ends.", who=members(step.name))
         words = Words(caption, REMOVED_RULE, f"{step.name} leaves", "membership")
@@ -121,12 +127,13 @@ def _first_start(step: Step) -> Explanation:
 def _restore(step: Step) -> Explanation:
     restored = [name for name, new in step.after.items() if new.cluster == step.new.cluster]
     template = "{who} {who:get} the backup as a snapshot, on a new disk and in a new cluster."
-    rule = (
-        "A backup has no log and no votes, and whatever was written after it is gone. The new "
-        "cluster has a new ID, so that no old member can take part."
-    )
-    words = Words(compose(template, who=members(*restored)), rule, "restore", "backup")
+    words = Words(compose(template, who=members(*restored)), RESTORE_RULE, "restore", "backup")
     return Explanation(words, "cluster/bootstrap.py", Landmark("found"))
+
+
+def _start_from_backup(step: Step) -> Explanation:
+    caption = compose("{who} starts from the backup.", who=members(step.name))
+    return Explanation(Words(caption, RESTORE_RULE, f"{step.name} starts", "restart"))
 
 
 def _adoption(step: Step) -> Explanation:
