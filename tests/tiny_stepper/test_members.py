@@ -14,6 +14,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.search import Search
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial, try_scenario
 from learnetcd.tiny_stepper.narration import inside
 from learnetcd.tiny_stepper.narration.beats.moment import Command
+from learnetcd.tiny_stepper.narration.code_view.code import NO_SOURCE
 from learnetcd.tiny_stepper.runs.edits.watcher import Watcher
 from learnetcd.tiny_stepper.runs.run import TinyRun, open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
@@ -79,7 +80,7 @@ def test_a_member_counts_before_it_starts_and_catches_up_by_snapshot():
     ("name", "words", "function"),
     [
         ("join", "S2 replies that it is up", "receive"),
-        ("join", "responds to member add S4", "handle"),
+        ("join", "responds to member add S4", "add"),
         ("rival-changes", "because the change in entry 5 is not committed yet", "propose"),
         ("missed-removal", "replies that S2 has been removed", "admits"),
         ("missed-removal", "tells S2 that S2 has been removed", "admits"),
@@ -356,3 +357,63 @@ def test_a_restored_member_keeps_its_name_and_its_url():
     while not controller.run.moment.has_caught_up:
         controller.next()
     assert controller.run.moment.states["S4"].store == {"a": "1"}
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "member add m4 http://m4:2380",
+        "member add m4 --peer-urls=http://m4:2380",
+        "member update S3 http://m3:2380",
+        "member remove S3",
+        "ETCDCTL_API=3 member remove S3",
+    ],
+)
+def test_the_response_to_a_change_shows_its_function_and_its_rule(line):
+    beat = after_typing(line).view().beat
+    assert f"responds to member {beat.code.function}" in beat.caption
+    assert beat.why
+
+
+@pytest.mark.parametrize("line", ["endpoint status", "lease list", "cluster-health"])
+def test_a_response_without_code_does_not_blame_python(line):
+    assert after_typing(line).view().beat.code != NO_SOURCE
+
+
+def test_a_crash_that_brings_back_the_old_quorum_says_so():
+    controller = after_typing("member add m4 http://m4:2380")
+    controller.run.perform(Command("crash", controller.run.moment.leader))
+    beat = controller.run.moment.beat
+    assert [(meter.needed, meter.slots) for meter in standing_meters(beat.after)] == [(2, 3)]
+    assert "quorum is 2 of 3" in beat.caption
+
+
+def test_starting_an_added_member_is_advised_if_that_restores_the_quorum():
+    controller = after_typing("member add m4 http://m4:2380", "set /a 1")
+    assert not controller.quorum_advice
+    controller.run.perform(Command("crash", "S3"))
+    controller.show_round()
+    assert "Starting S4" in controller.view().beat.aside
+    assert "Starting S4" in type_at(controller, "set /a 2").note
+    controller.run.perform(Command("restart", "S4"))
+    assert not controller.quorum_advice
+    while not controller.run.moment.has_caught_up:
+        controller.next()
+    assert type_at(controller, "set /a 3").output == "3"
+
+
+def test_a_member_whose_name_is_lost_with_the_leader_proposes_it_again():
+    controller = after_typing("member add m4 http://m4:2380")
+    run = controller.run
+    run.perform(Command("restart", "S4"))
+    while not any("publish" in one.command for one in run.moment.states["S1"].log.entries):
+        run.next()
+    run.perform(Command("crash", "S1"))
+    while not run.moment.lasting_leader:
+        controller.next()
+    report = type_at(controller, "member list")
+    assert "unstarted" in report.output
+    assert "retries" in report.note
+    while run.moment.beat.after.now_ms < 7000:
+        controller.next()
+    assert "name=m4" in type_at(controller, "member list").output

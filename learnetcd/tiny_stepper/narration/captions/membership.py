@@ -21,6 +21,7 @@ from learnetcd.tiny_stepper.narration.captions.words import (
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import Request
 from learnetcd.tiny_stepper.simulator.loading.imports import file_name
+from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.facts.meters import majority
@@ -90,6 +91,8 @@ def explain(step: Step) -> Explanation | None:
         return _first_start(step)
     if step.cause == "restart" and step.new.cluster and step.new.roster and not step.new.term:
         return _start_from_backup(step)
+    if step.cause == "crash" and (earlier := _earlier_roster(step)):
+        return earlier
     if step.old.is_up and step.new.has_left:
         caption = compose("{who} has been removed, and its process ends.", who=members(step.name))
         words = Words(caption, REMOVED_RULE, f"{step.name} leaves", "membership")
@@ -110,7 +113,7 @@ def _operation(step: Step, request: Request) -> Explanation:
         return Explanation(words, file, Landmark(function) if function else None)
     words = describe_response(request)
     if request.response.state != "unknown":
-        words = words._replace(rule="")
+        words = words._replace(rule=rule if request.operation in OPERATIONS else "")
     unstarted = [name for name in step.new.roster if step.after[name].is_new]
     if request.operation == "member add" and request.response.state == "ok" and unstarted:
         suggestion = Suggestion(f" Now start {unstarted[-1]}.")
@@ -134,6 +137,18 @@ def _restore(step: Step) -> Explanation:
 def _start_from_backup(step: Step) -> Explanation:
     caption = compose("{who} starts from the backup.", who=members(step.name))
     return Explanation(Words(caption, RESTORE_RULE, f"{step.name} starts", "restart"))
+
+
+def _earlier_roster(step: Step) -> Explanation | None:
+    """A member has crashed, and no running one has applied its latest change."""
+    roster = newest_roster(step.after)
+    is_anyone_up = any(state.is_up and state.roster for state in step.after.values())
+    if roster == newest_roster(step.before) or step.risk or not is_anyone_up:
+        return None
+    template = "{who} crashes. No running member has its new roster, so the quorum is {quorum}."
+    quorum = f"{majority(len(roster))} of {len(roster)}"
+    caption = compose(template, who=members(step.name), quorum=quorum)
+    return Explanation(Words(caption, CHANGE_RULE, f"{step.name} crashes"))
 
 
 def _adoption(step: Step) -> Explanation:

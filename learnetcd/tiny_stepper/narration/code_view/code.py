@@ -59,8 +59,11 @@ def code_of(step: Step, machine: Machine | None) -> StepCode:
     if machine.world.guard.debugging.has_traced:
         return StepCode(DEBUGGED)
     calls = [*_worker_calls(step, machine), *machine.activity.calls]
-    if step.gate and step.request and step.request.v3 and not step.gate.calls:
-        return StepCode(GRPC)
+    if step.cause == "response" and step.gate and step.request and not step.gate.calls:
+        if step.request.v3 or step.request.operation_path.startswith("/v3/"):
+            return StepCode(GRPC)
+        if step.request.operation:  # its last request has gone to another member
+            return StepCode(NO_CODE)
     explanation = explain(step)
     found = explanation.find(calls) if explanation else tree_call(step, calls)
     call: Call | None

@@ -17,8 +17,10 @@ from learnetcd.tiny_stepper.simulator.client import CONNECTION_LOST, Request, Re
 from learnetcd.tiny_stepper.simulator.etcdctl import requests
 from learnetcd.tiny_stepper.simulator.etcdctl.connection import Connection
 from learnetcd.tiny_stepper.simulator.etcdctl.invocation import machine_at
+from learnetcd.tiny_stepper.simulator.loading.imports import file_name
 from learnetcd.tiny_stepper.simulator.loading.sources import MAX_SIZE
 from learnetcd.tiny_stepper.simulator.machine import Gate, Machine
+from learnetcd.view_model.code import Call
 
 if TYPE_CHECKING:
     from learnetcd.tiny_stepper.simulator.etcdctl.terminal import Terminal
@@ -87,7 +89,7 @@ class ThreadClient:
             return
         machine = self._world.machines[operation.name]
         if operation.response.state == "waiting":
-            calls = [call for call in machine.activity.calls if call.function in HANDLERS]
+            calls = _calls_for(operation, machine)
             await self.wait_at(Gate("response", machine.name, request=operation, calls=calls))
         if operation.response.state == "waiting":
             operation.response = replace(self._outcome(operation), value=self.backup)
@@ -175,6 +177,14 @@ class ThreadClient:
             return Response("failed", NO_ROOM)
         responses = [(each.status, each.body) for each in self._connections]
         return requests.outcome_of(operation.operation, responses, self._terminal.unshown)
+
+
+def _calls_for(operation: Request, machine: Machine) -> list[Call]:
+    """A change has a function of its own, while its last request may only list the members."""
+    calls = machine.activity.calls
+    in_members = (call for call in calls if file_name(call.path) == "cluster/members.py")
+    own = [call for call in in_members if operation.operation == f"member {call.function}"]
+    return own or [call for call in calls if call.function in HANDLERS]
 
 
 def _has_room(world: World, addition: Request) -> bool:
