@@ -145,7 +145,7 @@ def _earlier_roster(step: Step) -> Explanation | None:
     is_anyone_up = any(state.is_up and state.roster for state in step.after.values())
     if roster == newest_roster(step.before) or step.risk or not is_anyone_up:
         return None
-    template = "{who} crashes. No running member has its new roster, so the quorum is {quorum}."
+    template = "{who} crashes. No running member has applied its change, so the quorum is {quorum}."
     quorum = f"{majority(len(roster))} of {len(roster)}"
     caption = compose(template, who=members(step.name), quorum=quorum)
     return Explanation(Words(caption, CHANGE_RULE, f"{step.name} crashes"))
