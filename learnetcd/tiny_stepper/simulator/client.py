@@ -62,6 +62,11 @@ class Response:
     v3: Any = None
     """The `api.Response` to a v3 request."""
 
+    @property
+    def label(self) -> str:
+        """Its text in a picture, where an empty value must be visible too."""
+        return '""' if self.state == "ok" and not self.text else self.text
+
 
 CONNECTION_LOST = Response("unknown", "connection lost")
 CANCELED = Response("unknown", "canceled")

@@ -268,7 +268,7 @@ def _client(request: Request) -> model.Client:
     elif request.missed:
         state = "stale"
     member = IDS[request.name]
-    return model.Client(request.id, member, request.label, state, response.text, request.client)
+    return model.Client(request.id, member, request.label, state, response.label, request.client)
 
 
 def _fault_marks(faults: Faults) -> Iterator[str]:

@@ -138,7 +138,7 @@ class Stepper:
                 journal.abandon(self._id(request))
             else:
                 id_ = f"response-{request.id}"
-                journal.respond(id_, self._id(request), request.response.text, request.command)
+                journal.respond(id_, self._id(request), request.response.label, request.command)
                 journal.arrive(id_)
 
     def _report_cause(self, step: Step) -> None:

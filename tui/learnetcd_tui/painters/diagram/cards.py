@@ -6,6 +6,7 @@
 ╰────────┬─────────╯   ╰──── cut off ────╯   ╰───┬────╯
 """
 
+import re
 from collections.abc import Collection, Sequence
 from math import ceil
 
@@ -19,6 +20,8 @@ from learnetcd.view_model.target import Target
 from learnetcd_tui.canvas import Line, width_of, wrap
 from learnetcd_tui.painters.diagram.lanes import Lanes, draw_walls, tint_cut_off_members
 from learnetcd_tui.painters.grid import DASHED, LIGHT, Box, Grid, center_text, clip_text
+
+WORD = re.compile(r"\b[a-z]+\b…?")
 
 CARD_ROWS = 4
 MAX_LABEL_ROWS = 2
@@ -111,7 +114,8 @@ def _draw_client(
     grid.put(box.x + box.width // 2, box.bottom, "│", "rule")
     neighbors = frame.labels
     rows = [(client.name, "strong"), (clip_text(client.request, room, neighbors), "")]
-    for text in wrap_label(client.status, room, 2, neighbors):
+    would_break_word = any(len(word) > room for word in WORD.findall(client.status))
+    for text in wrap_label(client.status, room, 1 if would_break_word else 2, neighbors):
         rows.append((text, CLIENT_STYLES.get(client.state, "dim")))
     if others and client.state != "waiting" and len(rows) < CARD_ROWS:
         forms = (f"{others} more waiting", f"+{others} waiting")
