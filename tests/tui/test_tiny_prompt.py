@@ -1,6 +1,7 @@
 """What is typed or pasted after `$` in the tiny edition runs, or the prompt says what does not."""
 
 import asyncio
+import re
 
 import pytest
 
@@ -237,7 +238,7 @@ def test_pasted_lines_run_after_enter_and_a_refused_block_stays_in_the_field():
     use(app, scenario, SMALL)
 
 
-def test_a_paste_opens_the_prompt_and_typing_replaces_a_refused_line():
+def test_a_paste_opens_the_prompt_and_a_refused_line_can_be_corrected():
     watcher = Watcher(None, size=1)
 
     async def scenario(user):
@@ -248,8 +249,8 @@ def test_a_paste_opens_the_prompt_and_typing_replaces_a_refused_line():
         assert "$ etcdctl" in user.screen.splitlines()[-1]
         await user.type("/")
         assert "type etcdctl commands" in user.screen
-        await user.type("escape", "$", "brew", "enter", "set /tea 2", "enter")
-        await user.type("$", "set /tea 3 4", "enter", "right", "backspace", "enter")
+        await user.type("escape", "$", "brew", "enter", "ctrl+u", "set /tea 2", "enter")
+        await user.type("$", "set /tea 3 4", "enter", "backspace", "enter")
         await user.type("$", "up", "up", "up", "down", "up", "enter")
 
     use(TinyApplication(watcher.run, watcher, animates=False), scenario, SMALL)
@@ -273,5 +274,53 @@ def test_a_watch_can_be_ended(mode, line, keys):
         await user.type(*keys)
         assert app.controller.run.moment.responses[0].text == "canceled"
         assert "Ctrl+C end" not in user.screen
+
+    use(app, scenario, SMALL)
+
+
+@pytest.mark.parametrize("prefers_v2", [False, True])
+@pytest.mark.parametrize("text", ["member add m4", "member update S2", "backup b", "restore b"])
+def test_an_error_ends_with_an_example_that_works(text, prefers_v2):
+    with pytest.raises(UserError) as error:
+        parse_input(text, prefers_v2=prefers_v2)
+    example = str(error.value).rpartition(": ")[2]
+    assert example.startswith(text.rpartition(" ")[0])
+    assert parse_input(example, prefers_v2=prefers_v2).lines
+
+
+def test_a_flag_of_v3_is_not_taken_for_a_url_of_v2():
+    (line,) = parse_input("member update S2 --peer-urls=http://m2:2380", prefers_v2=True).lines
+    assert line.api == 3
+
+
+def test_a_wide_table_is_never_wrapped_and_its_dialog_gives_way_to_the_prompt():
+    app = TinyApplication(open_run(v3=True), animates=False)
+
+    async def scenario(user):
+        await user.type("$", "put a 1", "enter", "$", "member add m4 http://m4:2380", "enter")
+        await user.type("$", "member list -w table", "enter")
+        assert "IS LEARNER" in user.screen
+        await user.type("escape", "left", "right")
+        assert "+--" not in user.screen
+        assert "Ctrl+O" in user.screen
+        await user.type("ctrl+o")
+        assert "IS LEARNER" in user.screen
+        await user.type("$", "put b 2", "enter", "ctrl+o")
+        await user.paste("put c 3")
+        await user.type("enter")
+
+    use(app, scenario, SMALL)
+    assert set(app.controller.run.moment.states["S1"].keyspace.current) >= {"a", "b"}
+    assert app.controller.run.moment.requests[-1].label == "put c=3"
+
+
+def test_a_narrow_client_breaks_no_word_and_an_empty_value_has_a_label():
+    app = TinyApplication(open_run(layers=True, size=4), animates=False)
+
+    async def scenario(user):
+        await user.type("$", "set /a ''", "enter", "$", "get /a", "enter")
+        assert re.search('◀─* ?"" ?─*●', user.screen)
+        await user.type("$", "lock db", "enter", "$", "lock db", "enter", "$", "get /a", "enter")
+        assert "watchi…" in user.screen
 
     use(app, scenario, SMALL)

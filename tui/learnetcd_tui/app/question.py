@@ -40,8 +40,6 @@ class Question(ShellInput):
         self._advice = advice.strip()
         self._note = note
         self._initial_text = self._draft = text
-        self.selects_text = False
-        """Whether typing replaces the initial text."""
         self.history: Sequence[str] = ()
         self._recalled = 0
         self._row = Horizontal(classes="question")
@@ -75,8 +73,6 @@ class Question(ShellInput):
     def on_mount(self) -> None:
         """Begin with any text that has been typed already."""
         self.set_text(self._initial_text)
-        if self.selects_text:
-            self.select_all()
 
     def action_recall(self, by: int) -> None:
         """Move through the earlier answers, at whose end is the unfinished one."""

@@ -16,7 +16,9 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import TYPE_CHECKING, NamedTuple
 
+from learnetcd.errors import UserError
 from learnetcd.stepping.code_view.rerun import RERUN_VARIABLE
+from learnetcd.tiny_stepper.narration.captions.output import transcript
 from learnetcd.view_model.pictures import RAFT
 from learnetcd.views.controller.full_edition import SWITCH, feature_of
 from learnetcd.views.controller.glossary import ENTRIES
@@ -34,6 +36,7 @@ DIALOG_WIDTH = 80
 SCENARIOS = Key(
     "scenarios", "scenarios", "scenarios", HIDDEN, "open a scenario: a lock, a queue, kubectl ..."
 )
+OUTPUT = Key("ctrl+o", "Ctrl+O", "output", HIDDEN, "show what etcdctl has printed")
 
 
 class TinyKey(NamedTuple):
@@ -130,6 +133,13 @@ def _ask_for_command(app: TinyApplication) -> None:
     app.ask_for_command(app.controller.target_member)
 
 
+def _show_output(app: TinyApplication) -> None:
+    jobs = app.player.controller.run.moment.jobs
+    if not jobs:
+        raise UserError("No etcdctl command has run yet. Press $ to type one.")
+    app.show_output(transcript(jobs))
+
+
 def _ask_for_file(app: TinyApplication) -> None:
     app.ask(SAVE_PROMPT, app.saver.save)
 
@@ -169,6 +179,7 @@ TINY_KEYS = (
     TinyKey(SWITCH, _open_full_edition),
     TinyKey(Key("tour", "tour", "tour", HIDDEN, "take the tour, from the first step"), _start_tour),
     TinyKey(SCENARIOS, _choose_scenario),
+    TinyKey(OUTPUT, _show_output),
     # These mean the same as in the full edition, whose table has their words.
     TinyKey(KEYS_BY_NAME["dollar_sign"], _ask_for_command),
     TinyKey(KEYS_BY_NAME["w"], _ask_for_file),

@@ -15,6 +15,12 @@ def output_since(earlier: Sequence[EtcdctlJob], jobs: Sequence[EtcdctlJob]) -> s
     return printable_lines("\n".join(_new_output(earlier, jobs)).expandtabs(4))
 
 
+def transcript(jobs: Sequence[EtcdctlJob]) -> str:
+    """Each command with all that it has printed, starting with the latest."""
+    parts = (f"$ {job.title}\n{job.output}".rstrip("\n") for job in reversed(jobs))
+    return printable_lines("\n\n".join(parts).expandtabs(4))
+
+
 def last_lines(output: str) -> str:
     """As much of the output as fits."""
     lines = output.split("\n")

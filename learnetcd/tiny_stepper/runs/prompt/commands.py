@@ -42,6 +42,13 @@ HELP = (
     "In v2: set /a/x 1 --ttl 5, mk --in-order /jobs mail, ls -r, exec-watch /a/x -- env.\n"
     "Also: member list, endpoint status, snapshot save NAME, snapshot restore NAME."
 )
+EXAMPLES = {
+    (2, "member add"): "member add m4 http://m4:2380",
+    (3, "member add"): "member add m4 --peer-urls=http://m4:2380",
+    (2, "member update"): "member update S2 http://m2:2380",
+    (3, "member update"): "member update S2 --peer-urls=http://m2:2380",
+}
+"""By API and verb, for the commands whose errors do not show how to give a URL."""
 MAX_QUOTED_LENGTH = 100
 PUT_SYNTAX = "Real etcdctl needs a space between the key and the value: put x 1"
 
@@ -140,7 +147,10 @@ def _readings(command: Unwrapped, stdin: str, shell: Shell, preferred: int) -> d
         except UserError as error:
             errors[api] = error
     if not readings:
-        raise errors.get(preferred) or errors[apis[0]]
+        api = preferred if preferred in errors else apis[0]
+        if example := EXAMPLES.get((api, find_verb(CommandLine(words, api))[0])):
+            raise UserError(f"{errors[api]}\nFor example: {example}")
+        raise errors[api]
     return readings
 
 

@@ -158,13 +158,15 @@ def _parse_v2(verb: Verb, words: list[str]) -> tuple[dict[str, Value], list[str]
             raise UserError(hint)
     ordered = v2_flags.move_flags_first(accepted, _with_values(accepted, words))
     flags, arguments = v2_flags.parse(accepted, ordered)
+    if name in FILE_VERBS and (arguments or not flags.get("backup-dir")):
+        raise UserError(f"Expected the backup's name in a flag, as in: {name} --backup-dir saved")
+    if name in MEMBER_VERBS and any(word.startswith("--") for word in arguments):
+        raise UserError(f"Expected: {name} {verb.arguments}")
     extra = " ".join(arguments[len(verb.arguments.split()) :])
     if extra and name != "exec-watch":
         raise UserError(f"`{name}` has no use for {extra!r}. Expected: {name} {verb.arguments}")
     if (output := flags.get("output", "simple")) not in V2_FORMATS:
         raise UserError(f"Expected -o simple, extended or json, but got {output!r}.")
-    if name in FILE_VERBS and not flags.get("backup-dir"):
-        raise UserError(f"Expected the backup's name, as in: {name} --backup-dir saved")
     return flags, arguments
 
 
