@@ -21,6 +21,7 @@ from learnetcd.tiny_stepper.narration.captions.words import (
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.client import Request
 from learnetcd.tiny_stepper.simulator.loading.imports import file_name
+from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.facts.meters import majority
@@ -44,6 +45,10 @@ REMOVED_RULE = (
     "It stops only on their word, which shows that they no longer need its vote."
 )
 BACKUP_RULE = "A member waits up to a second to catch up, and then copies its store."
+RESTORE_RULE = (
+    "A backup has no log and no votes, and whatever was written after it is gone. The new "
+    "cluster has a new ID, so that no old member can take part."
+)
 OPERATIONS = {
     "member list": ("handle", "A member lists its own roster, which may be behind."),
     "member add": ("add", "A member first catches up with the log, and checks that all are up."),
@@ -84,6 +89,10 @@ def explain(step: Step) -> Explanation | None:
         return _operation(step, step.request)
     if step.old.is_new and step.new.is_up:
         return _first_start(step)
+    if step.cause == "restart" and step.new.cluster and step.new.roster and not step.new.term:
+        return _start_from_backup(step)
+    if step.cause == "crash" and (earlier := _earlier_roster(step)):
+        return earlier
     if step.old.is_up and step.new.has_left:
         caption = compose("{who} has been removed, and its process ends.", who=members(step.name))
         words = Words(caption, REMOVED_RULE, f"{step.name} leaves", "membership")
@@ -104,7 +113,7 @@ def _operation(step: Step, request: Request) -> Explanation:
         return Explanation(words, file, Landmark(function) if function else None)
     words = describe_response(request)
     if request.response.state != "unknown":
-        words = words._replace(rule="")
+        words = words._replace(rule=rule if request.operation in OPERATIONS else "")
     unstarted = [name for name in step.new.roster if step.after[name].is_new]
     if request.operation == "member add" and request.response.state == "ok" and unstarted:
         suggestion = Suggestion(f" Now start {unstarted[-1]}.")
@@ -121,12 +130,25 @@ def _first_start(step: Step) -> Explanation:
 def _restore(step: Step) -> Explanation:
     restored = [name for name, new in step.after.items() if new.cluster == step.new.cluster]
     template = "{who} {who:get} the backup as a snapshot, on a new disk and in a new cluster."
-    rule = (
-        "A backup has no log and no votes, and whatever was written after it is gone. The new "
-        "cluster has a new ID, so that no old member can take part."
-    )
-    words = Words(compose(template, who=members(*restored)), rule, "restore", "backup")
+    words = Words(compose(template, who=members(*restored)), RESTORE_RULE, "restore", "backup")
     return Explanation(words, "cluster/bootstrap.py", Landmark("found"))
+
+
+def _start_from_backup(step: Step) -> Explanation:
+    caption = compose("{who} starts from the backup.", who=members(step.name))
+    return Explanation(Words(caption, RESTORE_RULE, f"{step.name} starts", "restart"))
+
+
+def _earlier_roster(step: Step) -> Explanation | None:
+    """A member has crashed, and no running one has applied its latest change."""
+    roster = newest_roster(step.after)
+    is_anyone_up = any(state.is_up and state.roster for state in step.after.values())
+    if roster == newest_roster(step.before) or step.risk or not is_anyone_up:
+        return None
+    template = "{who} crashes. No running member has applied its change, so the quorum is {quorum}."
+    quorum = f"{majority(len(roster))} of {len(roster)}"
+    caption = compose(template, who=members(step.name), quorum=quorum)
+    return Explanation(Words(caption, CHANGE_RULE, f"{step.name} crashes"))
 
 
 def _adoption(step: Step) -> Explanation:
