@@ -1,14 +1,13 @@
 """The network of a `TinyCluster`: its links, and the messages on them."""
 
 from collections.abc import Iterable
-from itertools import permutations
 from typing import TYPE_CHECKING, Any
 
 from learnetcd.errors import TimeLimitError, UserError
 from learnetcd.hooks.guesses.errors import corrects_guesses
 from learnetcd.tiny_stepper.frontends.api.base import MAX_STEPS, TinyBase
 from learnetcd.tiny_stepper.frontends.api.handles import TinyMember, TinyMessage
-from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting
+from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting, finishing
 from learnetcd.tiny_stepper.narration.events.recorded import SentMessage
 from learnetcd.tiny_stepper.simulator.faults import both_ways
 
@@ -96,22 +95,20 @@ class TinyNetwork(TinyBase):
 
     def deliver(self, sender: TinyMember | str, receiver: TinyMember | str) -> None:
         """Deliver the oldest message on a link, even a held one, with a `sync` before and after."""
-        link = self[sender], self[receiver]
+        self._forbid_hook()
         self.sync()
-        for message in self.messages:
-            if (message.sender, message.receiver) == link:
-                message.deliver()
-                self.sync()
-                return
-        raise UserError(f"No message from {sender} to {receiver} is in flight.")
+        message = self._run.moment.oldest_message(self[sender].name, self[receiver].name)
+        if not message:
+            raise UserError(f"No message from {sender} to {receiver} is in flight.")
+        self._perform(Command("deliver", message=message))
+        self.sync()
 
     def sync(self) -> None:
         """Let the members finish their inputs and fsyncs. No message moves, and no time passes."""
-        links = frozenset(permutations(self._run.names, 2))
         for _ in range(MAX_STEPS):
-            if not self._run.moment.busy - self._run.moment.blocked:
+            if not self._run.moment.is_working:
                 return
-            self._perform(Command("next", until_ms=self.now_ms, delayed_links=links))
+            self._perform(finishing(self._run.moment))
         raise TimeLimitError(f"The members took {MAX_STEPS} steps without a pause.")
 
     def _client_of(self, end: LinkEnd) -> TinyClient | None:

@@ -1,9 +1,10 @@
 """Fixed scenarios that test a whole copy of the tiny edition, with its WAL and its server.
 
 `learnetcd check tiny` runs them, and `learnetcd tui --tiny --scenario NAME` opens one.
+A *scene* is a scenario with captions, which fails if one of them is untrue.
 
 Modules, in reading order: `driver`; the scripts `elections`, `catching_up`, `faults`, `store`,
-`tree`, `membership` and `random_faults`, those in `v3`, and those of the course's projects, `ttl`,
-`pre_vote` and `read_index`; `catalog`, `listing`, `trial`, `watcher`, `from_lab`, `comparison`,
-`purposes`, `reasons`, `search`.
+`tree`, `membership`, `scenes` and `random_faults`, those in `v3`, and those of the course's
+projects, `ttl`, `pre_vote` and `read_index`; `catalog`, `listing`, `trial`, `watcher`, `from_lab`,
+`comparison`, `purposes`, `reasons`, `search`.
 """

@@ -15,6 +15,7 @@ from learnetcd.tiny_stepper.frontends.scenarios import (
     pre_vote,
     random_faults,
     read_index,
+    scenes,
     store,
     tree,
     ttl,
@@ -24,6 +25,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.v3 import requests, watches
 from learnetcd.tiny_stepper.frontends.scenarios.v3 import store as v3_store
 from learnetcd.tiny_stepper.frontends.scenarios.v3.random_faults import use_v3
+from learnetcd.tiny_stepper.simulator.loading.edit import with_edit
 from learnetcd.tiny_stepper.simulator.loading.imports import WHOLE_FILES
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 
@@ -41,10 +43,14 @@ class Scenario:
     v3: bool = False
     layers: bool = False
     """Whether it needs whole members, and for what: the v3 API, or the rest of v2."""
+    edit: tuple[str, str] | None = None
+    """For a naive attempt, which may violate an invariant: some code, and its replacement."""
 
     def configure(self, sources: Sources) -> Sources:
         """The same code, with this scenario's cluster size and limits."""
         limits = replace(sources, snapshot_count=self.snapshot_count, max_entries=self.max_entries)
+        if self.edit:
+            limits = with_edit(limits, *self.edit)
         return replace(limits, size=self.size, latency_ms=(0, 0), recording=None)
 
 
@@ -83,6 +89,20 @@ SCENARIOS = (
     Scenario("old-term", "copy an entry of an earlier term (Figure 8)", faults.old_term, None, 1),
 )
 """What every copy must pass."""
+
+SCENES = (
+    Scenario(
+        "yes-to-everybody",
+        "vote for every candidate",
+        scenes.yes_to_everybody,
+        edit=scenes.ALWAYS_GRANT,
+    ),
+    Scenario("first-leader", "elect a leader, and then its successor", scenes.first_leader),
+    Scenario("vote-memory", "remember a vote after a crash", scenes.vote_memory),
+    Scenario("split", "time out all members at once", scenes.split),
+    Scenario("refused-timer", "reject a candidate while a timer runs", scenes.refused_timer),
+)
+"""Those with captions. Another correct design may make one untrue, so no copy must pass them."""
 
 READ_STORIES = (
     Scenario("deposed-read", "read at a replaced leader", requests.deposed_read, v3=True),
@@ -212,6 +232,7 @@ def find_scenarios(name: str) -> tuple[Scenario, ...]:
     by_name = {title: project.scenarios for title, project in PROJECTS.items()}
     for scenario in (
         *SCENARIOS,
+        *SCENES,
         *STORIES,
         *TREE_STORIES,
         *MEMBER_STORIES,

@@ -8,11 +8,14 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import NamedTuple
 
-from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment, finishing
+from learnetcd.tiny_stepper.runs.long_beats import write_caption
+from learnetcd.tiny_stepper.runs.replay import find_obstacle
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.simulator.client import CLIENT, TIMEOUT, Request, RequestVerb, Response
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.machine import NAMES
+from learnetcd.tiny_stepper.simulator.state import State
 
 Script = Iterator[Command]
 
@@ -69,6 +72,10 @@ class Driver:
         self.untested: list[str] = []
         """A sentence for each check that this run gave no opportunity for."""
 
+    def __getitem__(self, name: str) -> State:
+        """A member's current state."""
+        return self.moment.states[name]
+
     @property
     def moment(self) -> Moment:
         """The run's current moment."""
@@ -108,6 +115,11 @@ class Driver:
     @property
     def _highest_term(self) -> int:
         return max(state.term for state in self.moment.states.values())
+
+    def say(self, caption: str, *facts: bool, why: str = "") -> None:
+        """Make one round of the steps since the previous caption. The facts prove this one."""
+        require(all(facts), f"It goes differently on this code. Expected: “{caption}”")
+        write_caption(self._run.moments, caption, why)
 
     def voters(self) -> set[str]:
         """The members that have sent a vote in the leader's term."""
@@ -257,6 +269,26 @@ class Driver:
         """Make a follower's election timer run out, as soon as its loop is free."""
         yield from self.run(ELECTION_MS, lambda: name not in self.moment.busy)
         yield Command("time_out", name)
+
+    def set_timers(self, **timeouts_ms: int) -> Script:
+        """Restart election timers, as if their members had drawn these timeouts."""
+        command = Command("timers", timeouts_ms=tuple(timeouts_ms.items()))
+        if obstacle := find_obstacle(command, self.moment, self.moment):
+            raise ScenarioSkippedError(f"{obstacle}.")
+        yield command
+
+    def sync(self) -> Script:
+        """Let the members finish their inputs and fsyncs. No message moves, and no time passes."""
+        problem = "a member never finishes its input"
+        yield from self.wait(lambda: not self.moment.is_working, problem, finishing(self.moment))
+
+    def deliver(self, sender: str, receiver: str) -> Script:
+        """Deliver the oldest message on a link, even a held one, with a `sync` before and after."""
+        yield from self.sync()
+        message = self.moment.oldest_message(sender, receiver)
+        require(message, f"Expected a message from {sender} to {receiver}, but none is in flight.")
+        yield Command("deliver", message=message)
+        yield from self.sync()
 
     def crash(self, *names: str) -> Script:
         """Cut the power of those of these members that are running."""

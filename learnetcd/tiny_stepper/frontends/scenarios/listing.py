@@ -26,6 +26,7 @@ def scenario_groups() -> dict[str, dict[str, str]]:
             scenario for scenario in catalog.STORIES if scenario not in reads_and_leases
         ),
         "Reads and leases": _summaries(reads_and_leases),
+        "Scenes of chapter 3, with captions": _summaries(catalog.SCENES),
         "Raft: elections, logs and crashes": _summaries(catalog.SCENARIOS),
         "Members, backups and v2's directories": _summaries(
             (*catalog.MEMBER_STORIES, *catalog.TREE_STORIES)

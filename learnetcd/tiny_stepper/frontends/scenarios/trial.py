@@ -107,7 +107,7 @@ class Trial:
         violation = moment.beat.after.violation or self._changed_vote
         if self._driver.awaits_lost_write and not violation.startswith(LOST_WRITE):
             return
-        if violation:
+        if violation and not self._scenario.edit:
             situation = self._driver.situation if moment.beat.kind == "response" else ""
             raise ScenarioFailedError(f"{violation} {situation}".rstrip())
 

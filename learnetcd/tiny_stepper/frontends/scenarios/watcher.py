@@ -11,7 +11,7 @@ from itertools import chain
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import LAB, TTL_PARTS, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import LAB, SCENES, TTL_PARTS, Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.reasons import find_purpose
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
@@ -61,6 +61,7 @@ class ScenarioWatcher(Watcher):
                 scenario.max_entries,
                 v3=is_v3,
                 layers=scenario.layers,
+                edit=scenario.edit,
             )
             self.scenario = scenario
             self._trial = Trial(scenario, self.run)
@@ -195,6 +196,8 @@ class ScenarioWatcher(Watcher):
         name = self.scenario.name
         if outcome == "passed" and self.scenario in TTL_PARTS:
             return f"The part {name} passes. Run `check tiny` again, with `--scenario ttl`."
+        if outcome == "passed" and self.scenario in SCENES:
+            return "The scene ends here. Press → to let the cluster go on."
         title = f"The test “{self.scenario.summary}”"
         if outcome == "passed" and (self._point or name == LAB):
             return f"{title} passes."

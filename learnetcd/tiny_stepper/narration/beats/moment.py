@@ -3,7 +3,8 @@
 from collections.abc import Mapping
 from dataclasses import field, replace
 from functools import cached_property
-from typing import Any, Literal
+from itertools import permutations
+from typing import Any, Literal, NamedTuple
 
 from learnetcd.events import Event
 from learnetcd.tiny.v3 import api
@@ -96,6 +97,12 @@ def cutting(cuts: frozenset[Link], name: str = "") -> Command:
     return Command("partition" if cuts else "heal", name, links=links, one_way_links=one_way)
 
 
+def finishing(moment: Moment) -> Command:
+    """The command that takes a step only if no message has to move, and no time has to pass."""
+    links = frozenset(permutations(moment.states, 2))
+    return Command("next", until_ms=moment.beat.after.now_ms, delayed_links=links)
+
+
 def v3_command(request: object, name: str = "", client: str = CLIENT) -> Command:
     """The command that sends a v3 request, or creates a watcher."""
     command = Command("put", name, client=client, v3=api.encode(request))
@@ -116,6 +123,16 @@ def as_v3(command: Command) -> Command:
     )
     read = api.Range(api.only(key), serializable=command.is_local)
     return replace(command, v3=api.encode(api.Put(key, value) if command.verb == "put" else read))
+
+
+class Written(NamedTuple):
+    """An author's caption, which makes one round of several."""
+
+    caption: str
+    why: str
+    """What replaces the reason of its main step, if anything."""
+    starts: tuple[int, ...]
+    """The first step of each of those rounds."""
 
 
 @fast_dataclass(frozen=True)
@@ -154,6 +171,8 @@ class Moment:
     round_start: int = 0
     """The number of the first moment of its round."""
     ends_round: bool = True
+    written: Written | None = None
+    """In a scene, the caption of the round that it ends."""
     edited_code: CodeView | None = None
     """A call in its step of a function that the user has edited."""
     statement: Statement | None = None
@@ -172,6 +191,17 @@ class Moment:
     def responses(self) -> list[Response]:
         """One for each request so far."""
         return [request.response for request in self.requests]
+
+    @property
+    def is_working(self) -> bool:
+        """Whether a member can take an input or finish an fsync."""
+        return bool(self.busy - self.blocked)
+
+    def oldest_message(self, sender: str, receiver: str) -> str:
+        """The ID of the first message in flight from one member to another, or ""."""
+        link = self.id_of(sender), self.id_of(receiver)
+        messages = self.beat.after.messages
+        return next((one.id for one in messages if (one.sender, one.receiver) == link), "")
 
     def is_serving(self, position: int) -> bool:
         """Whether one of `jobs` has yet to end or to wait, or a watcher is about to be notified."""

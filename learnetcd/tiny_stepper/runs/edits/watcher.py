@@ -62,6 +62,7 @@ class Watcher:
         recording: RecordedRequests | None = None,
         layers: bool = False,
         presets: Mapping[str, Any] | None = None,
+        edit: tuple[str, str] | None = None,
     ) -> None:
         """Without a folder, watch the tiny edition itself. Its original runs until it loads."""
         self.folder = folder
@@ -75,6 +76,7 @@ class Watcher:
             recording=recording,
             layers=layers,
             presets=presets,
+            edit=edit,
         )
         self._seen = self._tried = self._running = self._read()
         self._times: list[float] = []

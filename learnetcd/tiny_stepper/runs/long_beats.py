@@ -1,10 +1,11 @@
-"""Join the steps of a tiny run into one beat, which plays them round by round."""
+"""Beats with an author's caption, each of which plays several rounds one after another."""
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from itertools import pairwise
 
-from learnetcd.tiny_stepper.narration.beats.moment import Moment
-from learnetcd.tiny_stepper.runs.rounds import round_of, with_changes_since
+from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
+from learnetcd.tiny_stepper.runs.rounds import Round, round_of, with_changes_since
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.focus.nouns import (
     colored,
@@ -15,15 +16,55 @@ from learnetcd.view_model.focus.nouns import (
 )
 from learnetcd.view_model.model import Beat, Flight, Waypoint
 
+ASIDES = ("fsync", "action", "wait")
+"""The kinds of round with which a script ends, but which its caption is not about."""
+
+
+def write_caption(moments: list[Moment], caption: str, why: str) -> None:
+    """Make one round of the last steps of a run: those since the previous caption."""
+    start = next((at + 1 for at in reversed(range(len(moments))) if moments[at].written), 0)
+    assert start < len(moments), f"nothing has happened before {caption!r}"
+    starts = [start]
+    for number in range(start + 1, len(moments)):
+        # An action is a round of its own, but here the fsync that follows belongs to it.
+        if moments[number].round_start == number and moments[number].beat.kind != "fsync":
+            starts.append(number)
+    moments[start:] = (replace(one, round_start=start, ends_round=False) for one in moments[start:])
+    written = Written(caption, why, tuple(starts))
+    moments[-1] = replace(moments[-1], ends_round=True, written=written)
+
+
+def shown_round(moments: Sequence[Moment]) -> Round:
+    """Like `round_of`, but a whole round of a scene has its caption."""
+    written, first = moments[-1].written, moments[0].beat.last
+    if written is None or written.starts[0] != first:
+        return round_of(moments)
+    bounds = [*(start - first for start in written.starts), len(moments)]
+    rounds = [round_of(moments[start:end]) for start, end in pairwise(bounds)]
+    _, main, told = next((one for one in rounds[::-1] if one.beat.kind not in ASIDES), rounds[-1])
+    beat = _join([one.beat for one in rounds])
+    if told.kind in ("timeout", "elected", "message"):  # a later fsync would take these away
+        after = replace(beat.after, meters=told.after.meters, arrived=told.after.arrived)
+        beat = replace(beat, after=after)
+    beat = replace(beat, why=told.why, citation=told.citation, code=told.code, focus=told.focus)
+    beat = replace(beat, kind=told.kind, topic=told.topic, label=told.label)
+    if written.why:
+        beat = replace(beat, why=written.why, citation="")
+    return Round(first, main, with_caption(beat, written.caption))
+
 
 def join_moments(moments: Sequence[Moment]) -> Beat:
     """The beat has the last round's caption, and the code of the edit if that ran."""
-    rounds = list(_rounds(moments))
+    beat = _join(list(_rounds(moments)))
+    edited = [moment.edited_code for moment in moments if moment.edited_code]
+    return replace(beat, code=edited[-1]) if edited else beat
+
+
+def _join(rounds: Sequence[Beat]) -> Beat:
     waypoints = list(rounds[0].waypoints)
     for beat in rounds[1:]:
         before, ready = (replace(frame, messages=()) for frame in (beat.before, beat.ready))
         waypoints += [Waypoint(before, ready), *beat.waypoints]
-    edited = [moment.edited_code for moment in moments if moment.edited_code]
     return replace(
         rounds[-1],
         first=rounds[0].first,
@@ -33,7 +74,6 @@ def join_moments(moments: Sequence[Moment]) -> Beat:
         waypoints=tuple(waypoints),
         flights=_flights(rounds),
         occurrences=tuple(item for beat in rounds for item in beat.occurrences),
-        code=edited[-1] if edited else rounds[-1].code,
     )
 
 
