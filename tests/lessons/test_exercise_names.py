@@ -128,8 +128,8 @@ def test_a_released_sheet_that_was_since_reworded_is_untouched_until_it_is_edite
 
 
 def test_a_released_stub_whose_commands_have_a_label_is_untouched(tmp_path: Path):
-    released = folder.initial_text("18.3").replace("18.planted_bug", "18.h")
-    assert released != folder.initial_text("18.3")
+    released = (ROOT / "tests/released/e4ab5148/planted_bug.txt").read_text("utf-8")
+    assert "lesson check 18.h" in released
     folder.write(folder.path_of(new_folder(tmp_path), "18.3"), released)
     assert folder.is_untouched(tmp_path, "18.3")
 

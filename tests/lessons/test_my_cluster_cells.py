@@ -121,7 +121,7 @@ def test_each_of_the_stores_chapters_steps_it_through_v3(number, printed):
 @pytest.mark.parametrize(
     ("number", "labels"),
     [
-        (9, {"oslo, from revision 3": 1}),
+        (9, {"✓ oslo": 1, "primary=oslo": 3}),
         (10, {"OK, revision 3": 1, "condition failed": 1}),
         (11, {"up to revision 4": 2}),
         (12, {"compacted": 1, "revision has been compacted": 1}),
@@ -133,7 +133,8 @@ def test_a_v3_cell_draws_what_its_text_says(number, labels):
     shown = outputs(chapter_by_number(number))
     [output] = [shown[cell] for cell in shown if "my_cluster(v3=True)" in cell.code]
     assert {label: output.value.svg.count(f">{label}<") for label in labels} == labels
-    assert json.loads(output.script)["poster"]["beat"]["board"]
+    has_board = bool(json.loads(output.script)["poster"]["beat"].get("board"))
+    assert has_board == (number != 9)  # that text is about the logs
 
 
 def test_a_film_has_both_watchers_of_a_key_and_names_no_key_of_the_tui():
