@@ -24,9 +24,9 @@ BOTH_EDITIONS = {
     "c.logs": "[member.log for member in c]",
     "c['S3'].state": 'c["S3"].role',
     "c.get('x', consistency='s')": 'c["S1"].get("x", serializable=True)',
+    "c.pause('S2')": 'c["S1"].pause()',
 }
 FULL_EDITION = {
-    "c.pause('S2')": 'c["S1"].pause()',
     "c.delay(1, 3)": 'c.act("delay S1>S3 50")',
     "c['S3'].restart(empty=True)": 'c.act("lose disk S3"); c.act("start S3 empty")',
     "c.get('x', timeout=3)": 'c.act("etcdctl get x --command-timeout=3s")',
