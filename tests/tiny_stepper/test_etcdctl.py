@@ -3,6 +3,7 @@
 import json
 import re
 import threading
+from contextlib import suppress
 
 import pytest
 
@@ -11,6 +12,7 @@ from learnetcd.errors import OutcomeUnknownError, UserError
 from learnetcd.tiny.member import Member
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.prompt.commands import parse_input
+from learnetcd.tiny_stepper.runs.prompt.examples import example_commands
 from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.tiny_stepper.runs.saved_run import read_run, write_run
 from tests.tiny_stepper.copies import copy_with
@@ -63,6 +65,30 @@ def test_a_command_prints_what_etcdctl_does(line, output):
     assert re.fullmatch(output, cluster.etcdctl(line), re.DOTALL)
     cluster._run.draw()
     assert not any("refuses it" in beat.caption for beat in cluster._run.beats())
+
+
+@pytest.mark.parametrize(
+    ("line", "reason", "other_reason"),
+    [
+        ("put a 1 --lease=1234", "rejected changes no key", "appends a version"),
+        ("lock db true", "create is the revision", "mod is the revision"),
+        ("lock db true", "A lease ends through the log", "checks its clocks"),
+    ],
+)
+def test_a_reason_fits_its_request(line, reason, other_reason):
+    cluster = whole()
+    with suppress(RequestRejectedError):
+        cluster.etcdctl(line)
+    cluster._run.draw()
+    reasons = " ".join(beat.why for beat in cluster._run.beats() if beat.kind == "response")
+    assert reason in reasons
+    assert other_reason not in reasons
+
+
+def test_the_menus_examples_run_on_a_whole_member():
+    cluster = whole(1, "put x 1")
+    lines = {line.split()[0]: line for _, line in example_commands(None)}
+    assert all(cluster.etcdctl(lines[verb]) for verb in ("set", "lock", "snapshot", "member"))
 
 
 def test_a_members_name_stands_for_its_id():

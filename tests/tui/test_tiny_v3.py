@@ -129,7 +129,9 @@ def test_each_example_of_the_menu_succeeds():
     store.apply(api.Grant(5, LEASE))
     condition, success, failure = example_txn(Keyspace.of(store))
     assert store.apply(parse_command(f"txn\n{condition}\n\n{success}\n\n{failure}")).succeeded
-    requests = [parse_command(line, [LEASE]) for _, line in example_commands(Keyspace.of(store))]
+    lines = [line for _, line in example_commands(Keyspace.of(store))]
+    others = ("set", "lock", "member", "snapshot")  # these need a whole cluster
+    requests = [parse_command(line, [LEASE]) for line in lines if not line.startswith(others)]
     assert {type(request) for request in requests} == {
         *api.Request.__args__,
         api.Watch,

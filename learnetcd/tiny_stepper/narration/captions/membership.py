@@ -44,13 +44,19 @@ REMOVED_RULE = (
     "A removed member may have missed its removal, so its peers answer any message with the news. "
     "It stops only on their word, which shows that they no longer need its vote."
 )
-BACKUP_RULE = "A member waits up to a second to catch up, and then copies its store."
+BACKUP_RULE = (
+    "A member waits up to a second to catch up, and then copies its store. Without a quorum, "
+    "the copy may lack the latest writes."
+)
 RESTORE_RULE = (
     "A backup has no log and no votes, and whatever was written after it is gone. The new "
     "cluster has a new ID, so that no old member can take part."
 )
 OPERATIONS = {
-    "member list": ("handle", "A member lists its own roster, which may be behind."),
+    "member list": (
+        "handle",
+        "A member lists its own roster. In v3, it may first catch up.",
+    ),
     "member add": ("add", "A member first catches up with the log, and checks that all are up."),
     "member remove": ("remove", "A majority of the remaining members must be up."),
     "member update": ("update", "A member keeps its ID and its disk, so the quorum is the same."),

@@ -162,9 +162,11 @@ def _idle(step: Step) -> Words:
         why = "This step skips the heartbeats and the replies that change nothing."
         if any(map(_has_unacknowledged_entries, leaders)):
             why = (
-                "A leader commits an entry only once a majority has acknowledged it, and keeps "
-                "sending it to any follower that has not. This step skips those retries."
+                "A leader keeps sending an entry to any follower that has not acknowledged it. "
+                "This step skips those retries."
             )
+            if any(leader.commit_index < leader.log.last_index for leader in leaders):
+                why = f"An entry is committed only once a majority has acknowledged it. {why}"
         suggestion = Suggestion(" Write a key, or crash a member.")
         roster = newest_roster(step.after)
         if unstarted := [name for name in roster if step.after[name].is_new]:

@@ -29,7 +29,6 @@ RULES: dict[type, str] = {
     api.Put: "A put overwrites nothing. It appends a version to the history, at a new revision.",
     api.Delete: "A delete appends a tombstone. The earlier versions stay until a compaction.",
     api.Txn: "A transaction tests its conditions when it is applied, not when it arrives. "
-    "In a condition, mod is the revision at which a key was last modified, not its value. "
     "All the transaction's changes share one revision.",
     api.Range: "A read writes nothing. A linearizable one waits until its member has applied the "
     "read index: the commit index of a leader that a majority has confirmed.",
@@ -41,9 +40,16 @@ RULES: dict[type, str] = {
     api.Grant: "The store knows a lease's TTL, but never the time. The leader's clock ends it.",
     api.Renew: "Only the leader keeps the leases' clocks, in memory, so a renewal writes nothing.",
     api.TimeLeft: "No store knows the time, so only the leader's clock can say how long is left.",
-    api.Revoke: "A lease ends through the log, so all members delete its keys at one revision. "
-    "The leader checks its clocks on every tick, and each new leader restarts them.",
+    api.Revoke: "A lease ends through the log, so all members delete its keys at one revision.",
 }
+TARGETS = {
+    "mod_revision": "In a condition, mod is the revision at which a key was last modified, not its "
+    "value.",
+    "create_revision": "In a condition, create is the revision at which a key was created, or 0 if "
+    "it does not exist.",
+}
+REJECTED_PUT = "A put that is rejected changes no key, even if its entry has been committed."
+EXPIRY = "The leader checks its clocks on every tick, and each new leader restarts them."
 CUT_OFF = "{who} has heard from no majority for {seconds} s, so it steps down."
 CHECK_QUORUM = (
     "Raft is safe without this rule. But a leader that is cut off can serve no write and no "
@@ -99,7 +105,19 @@ def _of_commit(words: Words, step: Step) -> Words:
     outcome = ", and ".join(_changes(step.old.keyspace, step.new.keyspace)) or "changes nothing"
     template = "{who} commits {entries}, which {outcome}."
     caption = compose(template, entries=entries, outcome=outcome, who=members(step.name))
-    return Words(caption, f"{words.rule} {RULES[type(requests[0])]}", topic=words.topic)
+    rule = _rule_of(requests[0], has_failed=step.new.keyspace.history == step.old.keyspace.history)
+    return Words(caption, f"{words.rule} {rule}", topic=words.topic)
+
+
+def _rule_of(message: object, *, has_failed: bool) -> str:
+    match message:
+        case api.Put() if has_failed:
+            return REJECTED_PUT
+        case api.Txn(compares):
+            targets = {compare.target for compare in compares}
+            notes = (text for target, text in TARGETS.items() if target in targets)
+            return " ".join([RULES[api.Txn], *notes])
+    return RULES[type(message)]
 
 
 def _of_request(words: Words, step: Step, request: Request, requests: Sequence[Request]) -> Words:
@@ -114,8 +132,12 @@ def _of_request(words: Words, step: Step, request: Request, requests: Sequence[R
         own = describe_response(request, step.new.keyspace, requests)
     if own:
         words = own._replace(label=own.label or words.label)
-    kind = api.Range if is_read(request.message) else type(request.message)
-    return words._replace(rule=CANCELED if words.topic == "compaction" else RULES[kind])
+    if words.topic == "compaction":
+        return words._replace(rule=CANCELED)
+    if is_read(request.message):
+        return words._replace(rule=RULES[api.Range])
+    has_failed = request.response.state == "failed"
+    return words._replace(rule=_rule_of(request.message, has_failed=has_failed))
 
 
 def _of_expiry(step: Step, lease: int, requests: Sequence[Request], now_ms: int) -> Words:
@@ -132,7 +154,7 @@ def _of_expiry(step: Step, lease: int, requests: Sequence[Request], now_ms: int)
             age = f" after {(now_ms - request.answered_ms) / 1000:.1f} s"
     template = "{0} runs out{1}, so {who} proposes to revoke it."
     caption = compose(template, name, age, who=members(step.name))
-    return Words(caption, RULES[api.Revoke], "lease expires", "lease")
+    return Words(caption, f"{RULES[api.Revoke]} {EXPIRY}", "lease expires", "lease")
 
 
 def _changes(old: Keyspace, new: Keyspace) -> Iterator[str]:

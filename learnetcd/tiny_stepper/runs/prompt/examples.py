@@ -1,4 +1,4 @@
-"""A command for each v3 request, which the menu puts into the prompt. Each fits the store."""
+"""A command for each request, which the menu puts into the prompt. Each fits the store."""
 
 import json
 import shlex
@@ -21,6 +21,10 @@ def example_commands(store: Keyspace | None) -> Iterator[tuple[str, str]]:
     yield "Delete a key", f"del {key}"
     yield "Read an earlier revision", f"get {key} --rev={earlier}"
     yield "Compact the history of revisions", f"compact {store.revision}"
+    yield "Set a key with a TTL", "set /a 1 --ttl 30"
+    yield "Take a lock", "lock db"
+    yield "Add a member", "member add m4 --peer-urls=http://m4:2380"
+    yield "Back up the cluster (snapshot save, restore)", "snapshot save b.db"
     for lease in list(store.leases)[-1:]:
         id_ = lease_name(lease).removeprefix("lease ")
         yield "Put a key with a lease", f"put y 1 --lease={id_}"
