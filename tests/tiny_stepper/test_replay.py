@@ -112,7 +112,7 @@ def test_an_edit_and_its_undo_differ_where_a_message_is_no_longer_sent(tmp_path)
         assert "what S1 sends first differs at 1.70 s" in replay(watcher)
         beat = watcher.run.beats()[watcher.difference]
         assert (beat.topic, beat.focus) == ("commit", (1,))
-        assert ("your edit" in beat.why.lower()) == (telling in change)
+        assert ("the edit of" in beat.why) == (telling in change)
 
 
 def test_the_fsync_before_a_rename_names_the_snapshot(tmp_path):
