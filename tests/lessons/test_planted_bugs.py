@@ -78,6 +78,11 @@ def test_a_bugs_command_prints_what_the_chapter_quotes(name, verdict, capsys):
     assert verdict in TEXT
 
 
+def test_the_check_finds_a_member_that_expects_no_refused_connection(capsys):
+    assert run(plant("refused_connection", capsys)) == 1
+    assert "OSError: all attempts to connect" in " ".join(capsys.readouterr().out.split())
+
+
 def test_chapter_20_plants_a_transaction_that_ignores_its_condition(capsys):
     assert main(["lesson", "plant", "blind_txn"]) == 0
     command = capsys.readouterr().out.splitlines()[-1].strip()

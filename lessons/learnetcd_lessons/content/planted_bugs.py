@@ -70,6 +70,8 @@ request_id = """,
     "create_revision": PlantedBug(
         "v3/store", "(old.version + 1, old.create_revision)", "(old.version + 1, revision)", _CHECK
     ),
+    # The simulator refuses connections, so it finds this one, but not the next.
+    "refused_connection": PlantedBug("server", "suppress(OSError, ", "suppress(", _CHECK),
     "broken_connection": PlantedBug(
         "server",
         "suppress(OSError, trio.BrokenResourceError, trio.TooSlowError, h11.ProtocolError)",
