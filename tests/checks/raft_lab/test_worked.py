@@ -60,7 +60,8 @@ def test_the_shown_listings_add_up_to_the_printed_file_and_end_as_the_tiny_editi
     assert {name for _, name in ours.keys() ^ theirs.keys()} == membership
     changed = {name for (owner, name), code in theirs.items() if code != ours[owner, name]}
     assert changed == {"__init__", "propose", "save", "load"}
-    assert not re.search(r"\b(Commit|CHANGE|saved_commit|set_voters)\b", program)
+    code = re.sub(r'""".*?"""', "", program, flags=re.DOTALL)  # a docstring may begin with Commit
+    assert not re.search(r"\b(Commit|CHANGE|saved_commit|set_voters)\b", code)
 
 
 @pytest.mark.parametrize("stage", STAGES)
