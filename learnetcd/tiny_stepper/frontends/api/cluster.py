@@ -96,7 +96,7 @@ class TinyCluster(TinyNetwork):
         message carries at most that many entries instead of 64.
 
         With `layers` or `v3`, the members are whole: they have both stores, changes of members, and
-        backups. With `v3`, methods such as `put` use that API, and have all that `Cluster`'s have.
+        backups. With `v3`, methods such as `put` use that API, with `Cluster`'s options.
         """
         if isinstance(folder, int):  # as in `Cluster(5)`
             size = folder
@@ -175,7 +175,7 @@ class TinyCluster(TinyNetwork):
         return self.trace(InvariantViolated)
 
     def is_linearizable(self, key: str | None = None) -> bool:
-        """Whether a single store could have given all responses, or all that involve a key.
+        """Whether a single store could have given all responses, or those for one key.
 
         Serializable reads count too. A write that was applied twice, because the network duplicated
         it, counts as two. Watches, reads of past revisions and rejected requests are left out. If
@@ -205,7 +205,7 @@ class TinyCluster(TinyNetwork):
     def etcdctl(self, line: str, *, wait: bool = True) -> Any:  # noqa: ANN401 (as in `put`)
         """Run a command such as `mkdir /a`, and return its output or raise `RequestError`.
 
-        One that would wait for Ctrl+C, such as `lock db`, returns its output so far, and goes on.
+        A command that waits for Ctrl+C, like `lock db`, returns its output and keeps running.
         With `wait=False`, return a `TinyCommand` at once. It needs whole members.
         """
         from learnetcd.tiny_stepper.runs.prompt import actions, commands  # lazy: see there

@@ -88,8 +88,9 @@ def describe_ending(job: EtcdctlJob, *, is_interrupted: bool) -> Words:
     title = short(job.title)
     if is_interrupted:
         rule = "etcdctl disconnects, and revokes any lease that it has been granted for itself."
-        return Words(compose("Ctrl+C interrupts {0}.", title), rule, "Ctrl+C")
-    return Words(compose("The command {0} ends.", title), "It sends no further request.")
+        return Words(compose("Ctrl+C interrupts {title}.", title=title), rule, "Ctrl+C")
+    caption = compose("The command {title} ends.", title=title)
+    return Words(caption, "It sends no further request.")
 
 
 def _say(template: str, request: Request, client: str, **values: str) -> str:
