@@ -6,7 +6,8 @@ from pathlib import Path
 
 from learnetcd.checks.tiny.breakpoints import Breakpoints
 from learnetcd.cli.check_tiny_v3 import TO_WATCH, is_edited, quoted, tui_command
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, V3_RANDOM, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, V3_RANDOM
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.trial import STOPPED, Trial, try_scenario
 from learnetcd.tiny_stepper.runs.run import TinyRun
 from learnetcd.tiny_stepper.simulator.loading.sources import read_sources

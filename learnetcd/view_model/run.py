@@ -95,6 +95,10 @@ class Beats(Protocol):
         (beat,) = self.beats(number, number)
         return beat
 
+    def marked_beats(self) -> list[int]:
+        """The numbers of the beats that a scene has marked, ending with the decisive one."""
+        return []
+
     def code(self, beat: Beat) -> CodeView:
         """The lines that ran in a beat."""
 

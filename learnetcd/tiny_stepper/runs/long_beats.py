@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
+from functools import partial
 from itertools import pairwise
 
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
@@ -20,17 +21,18 @@ ASIDES = ("fsync", "action", "wait")
 """The kinds of round with which a script ends, but which its caption is not about."""
 
 
-def write_caption(moments: list[Moment], caption: str, why: str) -> None:
+def write_caption(moments: list[Moment], written: Written) -> None:
     """Make one round of the last steps of a run: those since the previous caption."""
     start = next((at + 1 for at in reversed(range(len(moments))) if moments[at].written), 0)
-    assert start < len(moments), f"nothing has happened before {caption!r}"
+    assert start < len(moments), f"nothing has happened before {written.caption!r}"
     starts = [start]
     for number in range(start + 1, len(moments)):
         # An action is a round of its own, but here the fsync that follows belongs to it.
         if moments[number].round_start == number and moments[number].beat.kind != "fsync":
             starts.append(number)
-    moments[start:] = (replace(one, round_start=start, ends_round=False) for one in moments[start:])
-    written = Written(caption, why, tuple(starts))
+    joined = partial(replace, round_start=start, ends_round=False, is_scripted=True)
+    moments[start:] = map(joined, moments[start:])
+    written = written._replace(starts=tuple(starts))
     moments[-1] = replace(moments[-1], ends_round=True, written=written)
 
 
@@ -39,6 +41,8 @@ def shown_round(moments: Sequence[Moment]) -> Round:
     written, first = moments[-1].written, moments[0].beat.last
     if written is None or written.starts[0] != first:
         return round_of(moments)
+    if first == 0:
+        return Round(first, moments[-1], with_caption(_still(moments[-1].beat), written.caption))
     bounds = [*(start - first for start in written.starts), len(moments)]
     rounds = [round_of(moments[start:end]) for start, end in pairwise(bounds)]
     _, main, told = next((one for one in rounds[::-1] if one.beat.kind not in ASIDES), rounds[-1])
@@ -58,6 +62,14 @@ def join_moments(moments: Sequence[Moment]) -> Beat:
     beat = _join(list(_rounds(moments)))
     edited = [moment.edited_code for moment in moments if moment.edited_code]
     return replace(beat, code=edited[-1]) if edited else beat
+
+
+def _still(beat: Beat) -> Beat:
+    """The cluster on which a scene opens, without what has led to it."""
+    frame = replace(beat.after, arrived=(), lost=())
+    still = replace(beat, before=frame, ready=frame, after=frame, waypoints=(), flights=())
+    still = replace(still, why="", citation="", label="", code=None, occurrences=())
+    return replace(still, first=0, kind="start", focus=(), subjects=(), waited_ms=0)
 
 
 def _join(rounds: Sequence[Beat]) -> Beat:

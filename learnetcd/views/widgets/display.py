@@ -22,12 +22,14 @@ def display_cluster(runner: Runner, picture: str | None) -> None:
         view._ipython_display_()
 
 
-def display_run(run: TinyRun, describe: Callable[[], str], picture: str | None) -> None:
+def display_run(
+    run: TinyRun, describe: Callable[[], str], picture: str | None, *, shows_poster: bool = False
+) -> None:
     """Add a tiny cluster to the output of the running cell, or without widgets its description."""
     if find_spec("anywidget") is None:
         print(describe())
         return
-    tiny_player(run, describe, picture)._ipython_display_()
+    tiny_player(run, describe, picture, shows_poster=shows_poster)._ipython_display_()
 
 
 def view_of(runner: Runner, picture: str | None) -> Figure | HasStill:
@@ -40,12 +42,20 @@ def view_of(runner: Runner, picture: str | None) -> Figure | HasStill:
     return drawing.draw(session, picture or drawing.STAGE)
 
 
-def tiny_player(run: TinyRun, describe: Callable[[], str], picture: str | None = None) -> HasStill:
+def tiny_player(
+    run: TinyRun,
+    describe: Callable[[], str],
+    picture: str | None = None,
+    *,
+    shows_poster: bool = False,
+) -> HasStill:
     """Return the player of a tiny cluster, whose own code may print too."""
     from learnetcd.views.widgets.linked_player import Link, LinkedPlayer  # needs anywidget
     from learnetcd.views.widgets.run_bridge import RunBridge  # needs trio
 
-    return LinkedPlayer(RunBridge(run, picture), describe, Link(run.bookmark, lambda: True, []))
+    bridge = RunBridge(run, picture)
+    bridge.shows_poster = shows_poster
+    return LinkedPlayer(bridge, describe, Link(run.bookmark, lambda: True, []))
 
 
 def _player(runner: Runner, picture: str | None) -> HasStill:

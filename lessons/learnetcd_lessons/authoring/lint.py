@@ -141,7 +141,7 @@ def _check_scenes(chapter: Chapter) -> Iterator[str]:
         refuting = (option.refuted_by for option in wrong_options(chapter.quizzes))
         for name in dict.fromkeys([*chapter.referenced_scenes(), *refuting]):
             try:
-                chapter.scene(name)
+                chapter.shown_scene(name)
             except UserError:
                 yield f"there is no scene {name}"
     for name in chapter.scene_names():

@@ -9,14 +9,13 @@ They are stored as outputs, so running a cell removes them. A learner's own note
 import re
 from typing import Any
 
-from learnetcd.stepping.stage import Stage
 from learnetcd_lessons.checks.exercise import Predict, Quiz, Round
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.content.markup import VERBATIM, inline_html
 from learnetcd_lessons.grading import answer_sheet, explanations
-from learnetcd_lessons.terminal.pages import played
+from learnetcd_lessons.jupyter.pictures import scene_beats
 
-CALL = re.compile(r'^lesson(?:s\[(\d+)\])?\.(quiz|predict|scene)\("(.+)"\)', re.M)
+CALL = re.compile(r'^lesson(?:s\[(\d+)\])?\.(quiz|predict|scene|play)\("(.+)"\)', re.M)
 """The groups are the chapter (only in the appendix), the method and its argument."""
 
 
@@ -35,7 +34,7 @@ def with_reading_aids(cell: dict[str, Any], owner: Chapter | None) -> dict[str, 
         exercise = chapter.owner_of(name).exercise(name)
         assert isinstance(exercise, Predict)
         outputs = _with_answers(outputs, exercise)
-    elif not chapter.scene(name).incident:  # its steps would give the cause away
+    elif method == "play" or not chapter.scene(name).incident:  # steps would give its cause away
         outputs.append(_folded_steps(chapter, name))
     return cell | {"outputs": outputs}
 
@@ -64,7 +63,7 @@ def _folded_answer(text: str) -> dict[str, Any]:
 
 
 def _folded_steps(chapter: Chapter, name: str) -> dict[str, Any]:
-    stage = Stage(played(chapter.scene(name)))
+    stage = scene_beats(chapter, name)
     view = stage.view()
     _, *beats = stage.beats(view.number, len(view.stops) - 1)
     items = "".join(f"<li>{inline_html(beat.caption)}</li>" for beat in beats)

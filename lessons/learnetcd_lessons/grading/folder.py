@@ -49,7 +49,7 @@ from learnetcd_lessons.content.chapter import (
     ids_of,
     tiny_edition_files,
 )
-from learnetcd_lessons.content.chapter.programs import LAB_FILE
+from learnetcd_lessons.content.chapter.programs import LAB_FILE, OWN_FOLDER
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.old_files.released_stubs import was_released
 from learnetcd_lessons.old_files.shipped_scenes import was_shipped
@@ -418,6 +418,9 @@ def quiz_file_text(chapter: Chapter) -> str:
 
 def open_scene_command(chapter: Chapter, scene: str, folder: Path | None = None) -> str:
     """The command that opens a scene; a chapter's own scenes are files in the learner's folder."""
+    if chapter.tiny_scene(scene):
+        copy = ("--tiny", OWN_FOLDER) if folder and (folder / OWN_FOLDER).is_dir() else ()
+        return shell_command("learnetcd", "tui", *copy, "--scenario", scene)
     is_chapter_scene = scene in chapter.scene_names()
     if is_chapter_scene and chapter.is_page:  # the learner's folder has no copy of its scenes
         return shell_command("learnetcd", "lesson", chapter.package.rpartition(".")[2])

@@ -330,7 +330,7 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             command = open_scene_command(chapter, scene, lessons_dir)
             if scene in lesson.scenes_that_answer_a_quiz(chapter.body()):
                 return scene_text("Answer the question above before you open this run.", command)
-            return scene_text(chapter.scene(scene).summary, command)
+            return scene_text(chapter.shown_scene(scene).summary, command)
         case lesson.StatementPart(text, scene):
             item = wrap_prose(f"- {text}")
             return f"{item}\n    {open_scene_command(chapter, scene, lessons_dir)}"

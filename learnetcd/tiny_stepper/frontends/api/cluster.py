@@ -38,7 +38,12 @@ from learnetcd.tiny_stepper.frontends.api.settings import (
     saved_sources,
     sources_for,
 )
-from learnetcd.tiny_stepper.narration.beats.moment import Command, etcdctl_command, restoring
+from learnetcd.tiny_stepper.narration.beats.moment import (
+    Command,
+    Moment,
+    etcdctl_command,
+    restoring,
+)
 from learnetcd.tiny_stepper.runs.run import title_of
 from learnetcd.tiny_stepper.simulator.backups import check_backup
 from learnetcd.tiny_stepper.simulator.client import CLIENT, Response
@@ -67,6 +72,9 @@ class TinyCluster(TinyNetwork):
 
     In a notebook, it is displayed in the player, with the code that ran in each step.
     """
+
+    _poster_at: Moment | None = None
+    """In a scene: the moment at which its player shows the decisive beat, until it is started."""
 
     @explains_options
     def __init__(
@@ -158,6 +166,13 @@ class TinyCluster(TinyNetwork):
         cluster._start(folder, sources, saved.settings.get("seed", 1))
         if warning := saved.play(cluster._run):
             warnings.warn(warning, stacklevel=2)
+        return cluster
+
+    @classmethod
+    def _of_scene(cls, run: ProgramRun, *, has_poster: bool) -> Self:
+        cluster = object.__new__(cls)
+        cluster._attach(run)
+        cluster._poster_at = run.moment if has_poster else None
         return cluster
 
     def save(self, path: str | Path) -> None:
@@ -363,7 +378,8 @@ class TinyCluster(TinyNetwork):
         from learnetcd.views.widgets.display import display_run  # lazy: only notebooks need it
 
         self._run.draw()
-        display_run(self._run, self.__repr__, picture)
+        shows_poster = picture is None and self._run.moment is self._poster_at
+        display_run(self._run, self.__repr__, picture, shows_poster=shows_poster)
 
     def draw(self, picture: str = "now", *, since: Event | None = None) -> Figure:
         """Draw the cluster `now`, or its run in `space-time`, from the start or since an event."""

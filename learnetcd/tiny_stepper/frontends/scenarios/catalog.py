@@ -3,9 +3,10 @@
 A mistake often fails several, and only in the first is the harm sure to follow its cause closely.
 """
 
-from collections.abc import Callable
-from dataclasses import dataclass, replace
-from functools import partial
+from dataclasses import dataclass
+from functools import cache, partial
+from importlib import import_module
+from pkgutil import iter_modules
 
 from learnetcd.errors import unknown_name_error
 from learnetcd.tiny_stepper.frontends.scenarios import (
@@ -15,43 +16,16 @@ from learnetcd.tiny_stepper.frontends.scenarios import (
     pre_vote,
     random_faults,
     read_index,
-    scenes,
     store,
     tree,
     ttl,
 )
 from learnetcd.tiny_stepper.frontends.scenarios import membership as changes
-from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.v3 import requests, watches
 from learnetcd.tiny_stepper.frontends.scenarios.v3 import store as v3_store
 from learnetcd.tiny_stepper.frontends.scenarios.v3.random_faults import use_v3
-from learnetcd.tiny_stepper.simulator.loading.edit import with_edit
 from learnetcd.tiny_stepper.simulator.loading.imports import WHOLE_FILES
-from learnetcd.tiny_stepper.simulator.loading.sources import Sources
-
-
-@dataclass(frozen=True)
-class Scenario:
-    """A fixed sequence of requests and faults."""
-
-    name: str
-    summary: str
-    script: Callable[[Driver], Script]
-    snapshot_count: int | None = None
-    max_entries: int | None = None
-    size: int = 3
-    v3: bool = False
-    layers: bool = False
-    """Whether it needs whole members, and for what: the v3 API, or the rest of v2."""
-    edit: tuple[str, str] | None = None
-    """For a naive attempt, which may violate an invariant: some code, and its replacement."""
-
-    def configure(self, sources: Sources) -> Sources:
-        """The same code, with this scenario's cluster size and limits."""
-        limits = replace(sources, snapshot_count=self.snapshot_count, max_entries=self.max_entries)
-        if self.edit:
-            limits = with_edit(limits, *self.edit)
-        return replace(limits, size=self.size, latency_ms=(0, 0), recording=None)
 
 
 @dataclass(frozen=True)
@@ -89,20 +63,6 @@ SCENARIOS = (
     Scenario("old-term", "copy an entry of an earlier term (Figure 8)", faults.old_term, None, 1),
 )
 """What every copy must pass."""
-
-SCENES = (
-    Scenario(
-        "yes-to-everybody",
-        "vote for every candidate",
-        scenes.yes_to_everybody,
-        edit=scenes.ALWAYS_GRANT,
-    ),
-    Scenario("first-leader", "elect a leader, and then its successor", scenes.first_leader),
-    Scenario("vote-memory", "remember a vote after a crash", scenes.vote_memory),
-    Scenario("split", "time out all members at once", scenes.split),
-    Scenario("refused-timer", "reject a candidate while a timer runs", scenes.refused_timer),
-)
-"""Those with captions. Another correct design may make one untrue, so no copy must pass them."""
 
 READ_STORIES = (
     Scenario("deposed-read", "read at a replaced leader", requests.deposed_read, v3=True),
@@ -227,12 +187,20 @@ def concerns_members(edited: set[str]) -> bool:
     return bool(edited & MEMBER_FILES) or edited == {"raft.py"}
 
 
+@cache
+def scenes() -> dict[str, Scenario]:
+    """The scenarios with captions, by name. Their modules are imported only when one is needed."""
+    package = import_module(f"{__package__}.scenes")
+    names = (f"{package.__name__}.{module.name}" for module in iter_modules(package.__path__))
+    values = (value for name in names for value in vars(import_module(name)).values())
+    return {value.name: value for value in values if isinstance(value, Scenario)}
+
+
 def find_scenarios(name: str) -> tuple[Scenario, ...]:
     """Look up a name that the user has typed: a scenario, or a project with all its parts."""
     by_name = {title: project.scenarios for title, project in PROJECTS.items()}
     for scenario in (
         *SCENARIOS,
-        *SCENES,
         *STORIES,
         *TREE_STORIES,
         *MEMBER_STORIES,
@@ -241,6 +209,8 @@ def find_scenarios(name: str) -> tuple[Scenario, ...]:
     ):
         by_name[scenario.name] = (scenario,)
     name = OTHER_NAMES.get(name, name)
+    if name not in by_name:
+        by_name |= {scene.name: (scene,) for scene in scenes().values()}
     if name not in by_name:
         raise unknown_name_error(
             "scenario", name, [*by_name, LAB, KUBECTL, RESPONSES, V3_RESPONSES]

@@ -18,13 +18,14 @@ from random import Random
 from typing import NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import RESPONSES, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import RESPONSES
 from learnetcd.tiny_stepper.frontends.scenarios.driver import (
     Driver,
     ScenarioSkippedError,
     Script,
     require,
 )
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.simulator.client import Request, RequestVerb
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources, released_sources

@@ -8,7 +8,7 @@ from dataclasses import replace
 from http import HTTPStatus
 from typing import NamedTuple
 
-from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment, finishing
+from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment, Written, finishing
 from learnetcd.tiny_stepper.runs.long_beats import write_caption
 from learnetcd.tiny_stepper.runs.replay import find_obstacle
 from learnetcd.tiny_stepper.runs.run import TinyRun
@@ -16,6 +16,7 @@ from learnetcd.tiny_stepper.simulator.client import CLIENT, TIMEOUT, Request, Re
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.tiny_stepper.simulator.state import State
+from learnetcd.view_model.pictures import RAFT
 
 Script = Iterator[Command]
 
@@ -60,8 +61,10 @@ def require(condition: object, problem: str) -> None:
 class Driver:
     """Acts on one run."""
 
-    def __init__(self, run: TinyRun) -> None:
+    def __init__(self, run: TinyRun, picture: str = RAFT, member: str = "") -> None:
         self._run = run
+        self._picture = picture
+        self._member = member
         self.promises = dict.fromkeys(NAMES, Promise())
         self.delayed_links: frozenset[tuple[str, str]] = frozenset()
         """The senders and receivers whose messages stay in flight during `run`."""
@@ -116,10 +119,13 @@ class Driver:
     def _highest_term(self) -> int:
         return max(state.term for state in self.moment.states.values())
 
-    def say(self, caption: str, *facts: bool, why: str = "") -> None:
-        """Make one round of the steps since the previous caption. The facts prove this one."""
+    def say(self, caption: str, *facts: bool, why: str = "", is_key: bool = False) -> None:
+        """Make one round of the steps since the previous caption. The facts prove this one.
+
+        The last key caption makes the scene's point, so a page shows it first.
+        """
         require(all(facts), f"It goes differently on this code. Expected: “{caption}”")
-        write_caption(self._run.moments, caption, why)
+        write_caption(self._run.moments, Written(caption, why, self._picture, self._member, is_key))
 
     def voters(self) -> set[str]:
         """The members that have sent a vote in the leader's term."""

@@ -21,7 +21,7 @@ from learnetcd.checks.raft_lab.rules import PropertyError
 from learnetcd.checks.raft_lab.runner import Failure, Shrinker, is_unsafe, replay, run_test
 from learnetcd.checks.raft_lab.stages import STAGES
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import LAB, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import LAB
 from learnetcd.tiny_stepper.frontends.scenarios.catching_up import catch_up
 from learnetcd.tiny_stepper.frontends.scenarios.driver import (
     Driver,
@@ -29,6 +29,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.driver import (
     ScenarioSkippedError,
     Script,
 )
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources, compile_text

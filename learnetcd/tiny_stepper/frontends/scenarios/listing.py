@@ -7,7 +7,7 @@ from textwrap import wrap
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.tiny_stepper.frontends.scenarios import catalog
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 
 RECORDINGS = {
     catalog.KUBECTL: "follow kubectl's requests through etcd",
@@ -26,7 +26,9 @@ def scenario_groups() -> dict[str, dict[str, str]]:
             scenario for scenario in catalog.STORIES if scenario not in reads_and_leases
         ),
         "Reads and leases": _summaries(reads_and_leases),
-        "Scenes of chapter 3, with captions": _summaries(catalog.SCENES),
+        "Scenes of the course, with captions": {
+            name: scene.title for name, scene in catalog.scenes().items()
+        },
         "Raft: elections, logs and crashes": _summaries(catalog.SCENARIOS),
         "Members, backups and v2's directories": _summaries(
             (*catalog.MEMBER_STORIES, *catalog.TREE_STORIES)

@@ -26,7 +26,6 @@ from learnetcd.tiny_stepper.frontends.scenarios.catalog import (
     V3_RESPONSES,
     WATCH_STORIES,
     WRITE_STORIES,
-    Scenario,
     find_scenarios,
 )
 from learnetcd.tiny_stepper.frontends.scenarios.comparison import COMPARED_FILES, Comparison
@@ -36,6 +35,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.reasons import (
     find_reason,
     latest_change,
 )
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.frontends.scenarios.watcher import ScenarioWatcher
 from learnetcd.tiny_stepper.runs.edits.watcher import Watcher

@@ -5,12 +5,13 @@ from pathlib import Path
 from typing import Literal, NamedTuple
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, RESPONSES, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, RESPONSES
 from learnetcd.tiny_stepper.frontends.scenarios.driver import (
     Driver,
     ScenarioFailedError,
     ScenarioSkippedError,
 )
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.narration.beats.bare import BareRecorder
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.runs.run import TinyRun
@@ -41,7 +42,7 @@ class Trial:
         self.run = run
         self.verdict = Verdict("passed")
         self._scenario = scenario
-        self._driver = Driver(run)
+        self._driver = Driver(run, scenario.picture, scenario.member)
         self._changed_vote = ""
 
     @classmethod

@@ -11,8 +11,9 @@ from itertools import chain
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import LAB, SCENES, TTL_PARTS, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import LAB, TTL_PARTS
 from learnetcd.tiny_stepper.frontends.scenarios.reasons import find_purpose
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.narration.beats.moment import Command, Moment
 from learnetcd.tiny_stepper.runs.edits.difference import describe_other, with_explanation
@@ -196,7 +197,7 @@ class ScenarioWatcher(Watcher):
         name = self.scenario.name
         if outcome == "passed" and self.scenario in TTL_PARTS:
             return f"The part {name} passes. Run `check tiny` again, with `--scenario ttl`."
-        if outcome == "passed" and self.scenario in SCENES:
+        if outcome == "passed" and self.scenario.title:
             return "The scene ends here. Press → to let the cluster go on."
         title = f"The test “{self.scenario.summary}”"
         if outcome == "passed" and (self._point or name == LAB):

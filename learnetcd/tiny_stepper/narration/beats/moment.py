@@ -131,7 +131,13 @@ class Written(NamedTuple):
     caption: str
     why: str
     """What replaces the reason of its main step, if anything."""
-    starts: tuple[int, ...]
+    picture: str
+    member: str
+    """The member whose inside or store the picture shows, if any."""
+    is_key: bool
+    note: str = ""
+    """The line below the caption."""
+    starts: tuple[int, ...] = ()
     """The first step of each of those rounds."""
 
 
@@ -171,6 +177,8 @@ class Moment:
     round_start: int = 0
     """The number of the first moment of its round."""
     ends_round: bool = True
+    is_scripted: bool = False
+    """Whether it is one of a scene's steps."""
     written: Written | None = None
     """In a scene, the caption of the round that it ends."""
     edited_code: CodeView | None = None

@@ -2,10 +2,10 @@
 
 from collections.abc import Sequence
 
-from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.layout.diagram.backdrop import Backdrop
 from learnetcd.view_model.layout.diagram.order import lane_order
 from learnetcd.view_model.model import Beat, partitions_in
+from learnetcd.view_model.run import Beats
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.figures.sequence.diagram import Diagram
 from learnetcd.views.figures.sequence.lanes import Lanes, lane_shares
@@ -21,7 +21,7 @@ MAX_STEPS = 14
 
 
 def whole_scene(
-    stage: Stage, max_height: float = MAX_HEIGHT, only: Sequence[int] = ()
+    stage: Beats, max_height: float = MAX_HEIGHT, only: Sequence[int] = ()
 ) -> list[Figure]:
     """Draw the run that lies ahead, as one figure for each page that it needs.
 
@@ -41,7 +41,7 @@ def whole_scene(
     return [sheet.figure(opening.caption) for sheet in sheets]
 
 
-def steps_ahead(stage: Stage) -> tuple[Beat, list[Step]]:
+def steps_ahead(stage: Beats) -> tuple[Beat, list[Step]]:
     """Return the current beat, and those that follow it."""
     view = stage.view()
     last = min(len(view.stops) - 1, view.number + MAX_STEPS)

@@ -17,8 +17,9 @@ from learnetcd.tiny_judge.recording import HISTORY, record_of
 from learnetcd.tiny_judge.replay import Outcome, Replay, Step, as_sent
 from learnetcd.tiny_judge.symptoms import symptom_of
 from learnetcd.tiny_judge.wording import describe, describe_both
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import V3_RESPONSES, Scenario
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import V3_RESPONSES
 from learnetcd.tiny_stepper.frontends.scenarios.driver import NO_LEADER, Driver, Script, require
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.narration.beats.moment import v3_command
 from learnetcd.tiny_stepper.simulator.client import Request

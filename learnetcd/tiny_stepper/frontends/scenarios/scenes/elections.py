@@ -1,14 +1,20 @@
-"""The scenes of chapter 3. Each caption comes with the facts that make it true."""
+"""The scenes of chapter 3."""
 
 from itertools import permutations
 
 from learnetcd.tiny_stepper.frontends.scenarios.driver import NO_LEADER, Driver, Script
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
+from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
+    S1,
+    S2,
+    S3,
+    have_one_log,
+    leads,
+    wait_for_candidates,
+)
 from learnetcd.tiny_stepper.narration.beats.moment import Command, cutting
 from learnetcd.tiny_stepper.simulator.faults import both_ways
 from learnetcd.tiny_stepper.simulator.machine import NAMES
-from learnetcd.util.text import join_with_and
-
-S1, S2, S3 = NAMES
 
 ALWAYS_GRANT = "granted = can_vote and up_to_date", "granted = True"
 
@@ -18,31 +24,34 @@ RANDOM_TIMEOUTS = "The voting rules provide safety. Random timeouts only make an
 TIMER_RUNS_ON = "Otherwise, a candidate that cannot win could hold back one that can, forever."
 
 
+@scene("Voting for every candidate", edit=ALWAYS_GRANT)
 def yes_to_everybody(driver: Driver) -> Script:
     """If members vote for every candidate, one term can have two leaders."""
     yield from driver.set_timers(S1=1200, S2=1800, S3=1200)
     driver.say("Suppose that members vote for every candidate that asks. What could go wrong?")
-    yield from _wait_for_candidates(driver, S1, S3)
+    yield from wait_for_candidates(driver, S1, S3)
     driver.say("S1 and S3 time out together, and both ask for votes.", driver[S2].term == 0)
     yield from driver.deliver(S1, S2)
     driver.say("S2 votes for S1, whose request arrives first.", driver[S2].voted_for == S1)
     yield from driver.deliver(S3, S2)
     driver.say("S2 votes for S3 as well.", driver[S2].voted_for == S3)
     yield from driver.deliver(S2, S1)
-    driver.say("S1 counts two of three votes, and becomes the leader.", _leads(driver, S1, term=1))
+    driver.say("S1 counts two of three votes, and becomes the leader.", leads(driver, S1, term=1))
     yield from driver.deliver(S2, S3)
     driver.say(
         "S3 counts two votes too, so term 1 has two leaders.",
-        _leads(driver, S1, term=1),
-        _leads(driver, S3, term=1),
+        leads(driver, S1, term=1),
+        leads(driver, S3, term=1),
+        is_key=True,
     )
 
 
+@scene("Who becomes leader?")
 def first_leader(driver: Driver) -> Script:
     """A candidate needs the votes of a majority, not of every member."""
     yield from driver.set_timers(S1=1400, S2=1100, S3=1800)
     driver.say("Three members, no leader. Whose election timer will run out first?")
-    yield from _wait_for_candidates(driver, S2)
+    yield from wait_for_candidates(driver, S2)
     driver.say(
         "S2 times out, votes for itself in term 1, and asks the others for their votes.",
         (driver[S2].term, driver[S2].voted_for) == (1, S2),
@@ -52,19 +61,20 @@ def first_leader(driver: Driver) -> Script:
     yield from driver.deliver(S1, S2)
     driver.say(
         "Two of three votes are a majority, so S2 leads before S3 has heard of the election.",
-        _leads(driver, S2, term=1),
+        leads(driver, S2, term=1),
         driver[S3].term == 0,
+        is_key=True,
     )
     yield from driver.run(0)
     driver.say(
         "S3's vote no longer matters. All three store the no-op, with which a leader begins.",
-        _have_one_log(driver),
+        have_one_log(driver),
         why=NO_OP,
     )
     yield from driver.set_timers(S1=1200, S3=1700)
     yield from driver.crash(S2)
     driver.say("S2 crashes. The others are not notified, but their timers are no longer reset.")
-    yield from _wait_for_candidates(driver, S1)
+    yield from wait_for_candidates(driver, S1)
     yield from driver.deliver(S1, S3)
     driver.say(
         "S1 times out, and S3 votes for it in term 2.",
@@ -72,7 +82,7 @@ def first_leader(driver: Driver) -> Script:
     )
     yield from driver.deliver(S3, S1)
     driver.say(
-        "Two of three is still a majority, so S1 leads without S2.", _leads(driver, S1, term=2)
+        "Two of three is still a majority, so S1 leads without S2.", leads(driver, S1, term=2)
     )
     yield from driver.run(0)
     yield from driver.restart(S2)
@@ -80,7 +90,7 @@ def first_leader(driver: Driver) -> Script:
         "S2 restarts as a follower, with the term and the vote from its disk.",
         (driver[S2].role, driver[S2].term, driver[S2].voted_for) == ("follower", 1, S2),
     )
-    yield from driver.wait(lambda: _have_one_log(driver))
+    yield from driver.wait(lambda: have_one_log(driver))
     yield from driver.sync()
     driver.say(
         "S2 hears from S1 and follows it. The cluster has one leader again.",
@@ -89,6 +99,7 @@ def first_leader(driver: Driver) -> Script:
     )
 
 
+@scene("Votes survive a restart")
 def vote_memory(driver: Driver) -> Script:
     """A vote is stored on disk, so a restarted member cannot vote twice in the same term."""
     yield cutting(both_ways(S1, S3))
@@ -101,7 +112,7 @@ def vote_memory(driver: Driver) -> Script:
     yield from driver.deliver(S2, S1)
     driver.say(
         "S1 becomes the leader. S3 has heard nothing about it.",
-        _leads(driver, S1, term=1),
+        leads(driver, S1, term=1),
         driver[S3].term == 0,
     )
     yield from driver.crash(S2)  # before the no-op, which would be another reason to reject S3
@@ -119,14 +130,16 @@ def vote_memory(driver: Driver) -> Script:
         "S2 remembers its vote and rejects S3, so term 1 keeps its one leader.",
         driver[S2].voted_for == S1,
         driver[S3].role != "leader",
+        is_key=True,
     )
 
 
+@scene("What if the vote is split?")
 def split(driver: Driver) -> Script:
     """A split vote leaves a term without a leader. It costs time, but never safety."""
     yield from driver.set_timers(S1=1200, S2=1200, S3=1200)
     driver.say("By bad luck, all three members have the same election timeout.")
-    yield from _wait_for_candidates(driver, *NAMES)
+    yield from wait_for_candidates(driver, *NAMES)
     driver.say("All three time out together, and each votes for itself.", _vote_for_self(driver))
     for candidate, voter in permutations(NAMES, 2):
         yield from driver.deliver(candidate, voter)
@@ -135,7 +148,7 @@ def split(driver: Driver) -> Script:
         _vote_for_self(driver),
     )
     yield from driver.run(0)
-    driver.say("The vote is split, so term 1 has no leader.", not driver.moment.leader)
+    driver.say("The vote is split, so term 1 has no leader.", not driver.moment.leader, is_key=True)
     yield from driver.set_timers(S1=1700, S2=1500, S3=1100)
     yield from driver.wait(lambda: driver[S3].term == 2, NO_LEADER)
     yield from driver.sync()
@@ -145,7 +158,7 @@ def split(driver: Driver) -> Script:
     )
     yield from driver.wait(lambda: driver.moment.leader, NO_LEADER)
     yield from driver.sync()
-    driver.say("S1 and S2 have new votes in term 2, and S3 wins.", _leads(driver, S3, term=2))
+    driver.say("S1 and S2 have new votes in term 2, and S3 wins.", leads(driver, S3, term=2))
     yield from driver.run(0)
     driver.say(
         "S1 and S2 accept S3 as leader. The split vote cost only time.",
@@ -154,6 +167,7 @@ def split(driver: Driver) -> Script:
     )
 
 
+@scene("The timer after a rejected vote request")
 def refused_timer(driver: Driver) -> Script:
     """Rejecting a vote request does not reset the voter's election timer."""
     yield from driver.time_out(S1)
@@ -170,28 +184,14 @@ def refused_timer(driver: Driver) -> Script:
     driver.say(
         "After 600 ms, S2 rejects S3, having already voted in term 1.", driver[S2].voted_for == S1
     )
-    yield from _wait_for_candidates(driver, S2)
+    yield from wait_for_candidates(driver, S2)
     driver.say(
         "S2 times out on schedule: rejecting a vote request did not reset its timer.",
         driver.now_ms == 1200,
         why=TIMER_RUNS_ON,
+        is_key=True,
     )
-
-
-def _wait_for_candidates(driver: Driver, *names: str) -> Script:
-    """Stop when their requests are in flight."""
-    problem = f"no election was started by {join_with_and(names)}"
-    yield from driver.wait(lambda: all(driver[name].role == "candidate" for name in names), problem)
-    yield from driver.sync()
-
-
-def _leads(driver: Driver, name: str, *, term: int) -> bool:
-    return driver[name].role == "leader" and driver[name].term == term
 
 
 def _vote_for_self(driver: Driver) -> bool:
     return all(driver[name].voted_for == name for name in NAMES)
-
-
-def _have_one_log(driver: Driver) -> bool:
-    return driver[S1].log.entries == driver[S2].log.entries == driver[S3].log.entries

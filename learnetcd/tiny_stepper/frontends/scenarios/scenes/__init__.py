@@ -1,0 +1,7 @@
+"""The scenes of the course and of the lectures, in a module for each subject.
+
+Each caption comes with the facts that make it true. Another correct design may make one untrue, so
+no copy must pass a scene. `catalog.scenes` finds all of them.
+
+Modules, in reading order: `steps`, `elections`.
+"""

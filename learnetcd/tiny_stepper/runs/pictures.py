@@ -1,0 +1,54 @@
+"""What one press of Next shows in each picture: which steps, and how they are drawn.
+
+A press takes a round, in Data a request, and in a scene the steps up to its next caption.
+"""
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from learnetcd.tiny_stepper.narration.beats.data import with_data
+from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
+from learnetcd.tiny_stepper.narration.inside import with_inside
+from learnetcd.tiny_stepper.runs.long_beats import shown_round, with_caption
+from learnetcd.tiny_stepper.runs.request_rounds import ends_request, request_so_far
+from learnetcd.tiny_stepper.runs.rounds import Round
+from learnetcd.view_model.focus.logs import with_log_grid
+from learnetcd.view_model.model import Beat, map_frames
+from learnetcd.view_model.pictures import DATA, INSIDE, LOGS
+
+
+def ends_press(moments: Sequence[Moment], number: int, picture: str) -> bool:
+    """Whether a press ends with a step. `moments` includes those that are recorded ahead."""
+    moment = moments[number]
+    if moment.is_scripted:
+        is_left = not all(later.is_scripted for later in moments[number + 1 : number + 2])
+        return moment.ends_round or is_left
+    return ends_request(moments, number) if picture == DATA else moment.ends_round
+
+
+def press_so_far(moments: Sequence[Moment], number: int, picture: str, since: int = 0) -> Round:
+    """Merge the steps of the press that has led to a step, without any before `since`."""
+    moment = moments[number]
+    if picture == DATA and not moment.is_scripted:
+        scripted = (at for at in range(number, since - 1, -1) if moments[at].is_scripted)
+        return request_so_far(moments, number, next(scripted, since - 1) + 1)
+    return shown_round(moments[max(since, moment.round_start) : number + 1])
+
+
+def latest_caption(moments: Sequence[Moment]) -> Written | None:
+    """The last caption that a scene has given to any of these steps."""
+    return next((moment.written for moment in reversed(moments) if moment.written), None)
+
+
+def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str = "") -> Beat:
+    """Draw the beat that ends with the last of these moments. Some pictures show one member."""
+    written = moments[-1].written if beat.written_caption else None
+    if picture == LOGS:
+        beat = map_frames(beat, with_log_grid)
+    elif picture == DATA:
+        beat = with_data(beat, moments, member)
+    elif picture == INSIDE:
+        beat = with_inside(beat, moments, member)
+    if written is None:
+        return beat
+    return replace(with_caption(beat, written.caption), aside=written.note)
