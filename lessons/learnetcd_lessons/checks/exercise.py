@@ -132,7 +132,7 @@ class Method(Code):
 
     class_name: str
     function: str
-    succeeds: str
+    succeeds: str = ""
     """The exercise of this chapter that earlier versions required instead. It still counts."""
     only_tests: tuple[str, ...] = ()
     """If a later chapter adds a rule to the method: the lab's tests that pass without that rule."""

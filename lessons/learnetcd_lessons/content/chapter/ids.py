@@ -59,7 +59,7 @@ def first_edition_ids(chapter: Chapter) -> list[str]:
 def predecessor_of(id_: str) -> str:
     """Return the ID of the exercise that earlier versions required instead of this one, or ""."""
     exercise = exercise_or_none(id_)
-    if not isinstance(exercise, Method):
+    if not isinstance(exercise, Method) or not exercise.succeeds:
         return ""
     chapter = chapter_by_id(id_)
     return chapter.id_of(chapter.exercise(exercise.succeeds))
