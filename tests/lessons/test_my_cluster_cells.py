@@ -40,6 +40,20 @@ def commands(member):
     return [entry.command for entry in member.log]
 
 
+def test_an_experiment_says_once_whose_code_runs(lesson_folder, capsys):
+    lesson = Lesson(3, lesson_folder)
+    clusters = [lesson.cluster(size=size) for size in (1, 5)]
+    assert [(len(each.members), each.now_ms) for each in clusters] == [(1, 0), (5, 0)]
+    assert capsys.readouterr().out == "(On our etcd, until you write a method.)\n"
+
+    chapter, exercise = exercise_by_id("3.6")
+    my_etcd.add(lesson_folder, "3.6", chapter.attempt(exercise, "second.py"))
+    cluster = Lesson(3, lesson_folder).cluster(logs=[[1, 1], [1], [1]])
+    assert [len(member.log) for member in cluster] == [2, 1, 1]
+    assert "my_etcd" in cluster._run.title
+    assert capsys.readouterr().out == "(On your etcd.)\n"
+
+
 def test_a_browser_runs_none_of_them():
     cells = [cell for chapter in folders_with_cells() for cell in code_cells(chapter)]
     assert {cell.runs_in_browser for cell in cells if "mine." in cell.code} == {False}

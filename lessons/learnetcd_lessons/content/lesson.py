@@ -121,7 +121,7 @@ class Cell:
     @property
     def runs_my_etcd(self) -> bool:
         """Whether it asks `lesson` to run the learner's etcd, or uses `mine`, its cluster."""
-        pattern = r"\blesson\.(my_cluster|use|kubectl|outage|kubernetes)\(|^mine[.\[]"
+        pattern = r"\blesson\.((my_)?cluster|use|kubectl|outage|kubernetes)\(|^mine[.\[]"
         return re.search(pattern, self.code, re.M) is not None
 
     @property

@@ -25,7 +25,9 @@ from learnetcd_lessons.terminal.recorded_blocks import RECORDED, record_blocks, 
 
 FOLDER = "outputs"
 INDEX = "cells.json"
-WHOSE_METHODS = re.compile(r"^(?:Your etcd has none of your|\S+ +ours, until you solve).*\n?", re.M)
+WHOSE_METHODS = re.compile(
+    r"^(?:Your etcd has none of your|\(On our etcd|\S+ +ours, until you solve).*\n?", re.M
+)
 RUNS_PROGRAM = re.compile(r"\((lesson\.)?my_etcd\b|\bjepsen\(")
 RECORDED_UNSOLVED = "(Recorded with the exercise's first version, not your solution.)"
 
