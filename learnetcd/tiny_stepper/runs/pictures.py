@@ -12,6 +12,7 @@ from learnetcd.tiny_stepper.narration.inside import with_inside
 from learnetcd.tiny_stepper.runs.long_beats import shown_round, with_caption
 from learnetcd.tiny_stepper.runs.request_rounds import ends_request, request_so_far
 from learnetcd.tiny_stepper.runs.rounds import Round
+from learnetcd.view_model.focus.author_notes import with_labels
 from learnetcd.view_model.focus.logs import with_log_grid
 from learnetcd.view_model.model import Beat, map_frames
 from learnetcd.view_model.pictures import DATA, INSIDE, LOGS
@@ -51,4 +52,6 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
         beat = with_inside(beat, moments, member)
     if written is None:
         return beat
+    if written.labels:
+        beat = with_labels(beat, written.labels)
     return replace(with_caption(beat, written.caption), aside=written.note)

@@ -44,9 +44,7 @@ from learnetcd.stepping.simulator.language.stage_lines import (
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
 from learnetcd.util.fast_dataclass import fast_dataclass
-
-Labels = tuple[tuple[str, str], ...]
-"""Pairs of the name of a member or row, and a text that replaces its computed notes."""
+from learnetcd.view_model.focus.author_notes import Labels
 
 
 @fast_dataclass(frozen=True, slots=True)

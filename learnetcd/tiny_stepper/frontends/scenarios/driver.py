@@ -3,7 +3,7 @@
 They wait for events, and not for a number of steps, so that they fit any correct design.
 """
 
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Mapping
 from dataclasses import replace
 from http import HTTPStatus
 from typing import NamedTuple
@@ -119,13 +119,22 @@ class Driver:
     def _highest_term(self) -> int:
         return max(state.term for state in self.moment.states.values())
 
-    def say(self, caption: str, *facts: bool, why: str = "", is_key: bool = False) -> None:
+    def say(
+        self,
+        caption: str,
+        *facts: bool,
+        why: str = "",
+        is_key: bool = False,
+        labels: Mapping[str, str] | None = None,
+    ) -> None:
         """Make one round of the steps since the previous caption. The facts prove this one.
 
-        The last key caption makes the scene's point, so a page shows it first.
+        The last key caption makes the scene's point, so a page shows it first. A label, as in
+        `{"Oak": "paused"}`, stands beside a member or a row for this caption only.
         """
         require(all(facts), f"It goes differently on this code. Expected: “{caption}”")
-        write_caption(self._run.moments, Written(caption, why, self._picture, self._member, is_key))
+        written = Written(caption, why, self._picture, self._member, is_key)
+        write_caption(self._run.moments, written._replace(labels=tuple((labels or {}).items())))
 
     def voters(self) -> set[str]:
         """The members that have sent a vote in the leader's term."""

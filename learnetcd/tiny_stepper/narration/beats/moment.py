@@ -20,6 +20,7 @@ from learnetcd.util.text import text_to_bytes
 from learnetcd.view_model import model
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.task_outline import TaskOutline
+from learnetcd.view_model.focus.author_notes import Labels
 from learnetcd.view_model.run import Verb
 
 ProgramVerb = Literal[
@@ -135,6 +136,7 @@ class Written(NamedTuple):
     member: str
     """The member whose inside or store the picture shows, if any."""
     is_key: bool
+    labels: Labels = ()
     note: str = ""
     """The line below the caption."""
     starts: tuple[int, ...] = ()

@@ -2,9 +2,20 @@
 
 from dataclasses import replace
 
-from learnetcd.stepping.simulator.language.storyboard import Labels
-from learnetcd.view_model.model import Frame
+from learnetcd.view_model.model import Beat, Frame
 from learnetcd.view_model.model.board import AuthorNote, Board, BoardRow, Card, Tone
+
+Labels = tuple[tuple[str, str], ...]
+"""Pairs of the name of a member or row, and a text that replaces its computed notes."""
+
+
+def with_labels(beat: Beat, labels: Labels) -> Beat:
+    """Label the members at the end of a beat, or else the rows, which then become subjects."""
+    if beat.board is None:
+        return replace(beat, after=label_members(beat.after, labels))
+    board = label_rows(beat.board, labels)
+    labeled = (row.id for row in board.rows if _texts(labels, row.label))
+    return replace(beat, board=board, subjects=(*beat.subjects, *labeled))
 
 
 def label_members(frame: Frame, labels: Labels) -> Frame:
