@@ -4,7 +4,7 @@ A *track* is a sequence of pages with a Continue button: the evening, the chapte
 """
 
 import json
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS
@@ -17,6 +17,7 @@ from learnetcd_lessons.content.chapter.ids import all_ids, predecessor_of
 from learnetcd_lessons.content.chapter.programs import fold_note, method_exercises
 from learnetcd_lessons.content.course import INSIDE_ROUTE
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, QUIZ_FILE
+from learnetcd_lessons.old_files import second_edition
 from learnetcd_lessons.terminal.pages import correct_letter
 
 
@@ -30,6 +31,8 @@ class Page:
     """The IDs of the work that finishes it. A page without any gets no tick."""
     is_optional: bool = False
     """Whether its track is finished without it."""
+    earlier: list[str] = field(default_factory=list)
+    """For a chapter: the IDs of the work that finished it in version 0.20.0."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -122,7 +125,10 @@ def chapter_page(chapter: Chapter) -> Page:
     if any(not quiz.optional for quiz in chapter.quizzes):
         required.append(f"{chapter.number}.{QUIZ}")
     is_optional = chapter.number in INSIDE_ROUTE.numbers
-    return Page(f"{chapter.slug}.html", f"{chapter.number} {chapter.title}", required, is_optional)
+    # What has become optional since then only makes this list shorter.
+    earlier = [id_ for id_ in required if id_ in second_edition.required_ids(chapter.number)]
+    title = f"{chapter.number} {chapter.title}"
+    return Page(f"{chapter.slug}.html", title, required, is_optional, earlier)
 
 
 def _runs_in_browser(id_: str, exercise: Exercise) -> bool:

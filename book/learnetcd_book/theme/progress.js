@@ -6,6 +6,7 @@
 //     learnetcd-finished:ID     a task, an incident or a question is solved
 //     learnetcd-chosen:ID       the latest answer to a question that is on no sheet (`answers.js`)
 //     learnetcd-page:TRACK      the page of that track that was opened last
+//     learnetcd-finished-earlier  the chapters that were finished before the course gained exercises
 //     learnetcd-track           the track in which the reader worked last
 
 const SITE = new URL("..", /** @type {HTMLScriptElement} */ (document.currentScript).src);
@@ -79,8 +80,25 @@ function isFinished(id) {
 /** A page does not wait for an exercise whose predecessor is finished. @param {string} id */
 const isSettled = (id) => isFinished(id) || isFinished(COURSE.predecessors[id] ?? id);
 
+/** @param {TrackedPage} page */
+const chapterOf = (page) => Number.parseInt(page.title, 10);
+
+/** On the first visit since version 0.20.0, note the chapters that were finished by then. */
+function keepEarlierChapters() {
+  if (recall("finished-earlier") !== null) return;
+  const finished = TRACKED_PAGES.filter(({ earlier }) => earlier.length && earlier.every(isSettled));
+  remember("finished-earlier", finished.map(chapterOf).join(" "));
+}
+
+/** A chapter that was finished earlier does not wait for what it has gained. @param {TrackedPage} page */
+function isNothingLeft(page) {
+  const here = (recall("finished-earlier") ?? "").split(" ").map(Number);
+  const wasFinished = [...here, ...(folder.states.finished_earlier ?? [])].includes(chapterOf(page));
+  return (wasFinished ? page.earlier : page.required).every(isSettled);
+}
+
 /** @param {TrackedPage | undefined} page */
-const isPageFinished = (page) => Boolean(page?.required.length && page.required.every(isSettled));
+const isPageFinished = (page) => Boolean(page?.required.length && isNothingLeft(page));
 
 /** Some hosts serve a page without its extension. @param {string} address */
 const pathOf = (address) => new URL(address, SITE).pathname.replace(/\.html$/, "");
@@ -111,7 +129,7 @@ function pageToContinue(track) {
   if (last < 0) last = pages.findLastIndex(({ required }) => required.some(isSettled));
   if (last < 0) return undefined;
   const inOrder = [...pages.slice(last), ...pages.slice(0, last)];
-  return inOrder.find((page) => !page.required.every(isSettled)) ?? pages.at(-1);
+  return inOrder.find((page) => !isNothingLeft(page)) ?? pages.at(-1);
 }
 
 const currentPage = pageAt(location.href);
@@ -168,6 +186,7 @@ function drawProgress() {
 async function refreshProgress() {
   // Python reports a folder that is corrupt.
   await readFolder().then(keepEarlierCredit, () => {});
+  keepEarlierChapters();
   drawProgress();
 }
 

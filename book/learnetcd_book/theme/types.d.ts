@@ -59,6 +59,7 @@ interface TrackedPage {
   title: string;
   required: string[];
   is_optional: boolean;
+  earlier: string[];
 }
 declare const COURSE: {
   tracks: Record<string, TrackedPage[]>;

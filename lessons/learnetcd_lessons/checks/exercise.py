@@ -253,6 +253,11 @@ def can_run_here(exercise: Exercise | None) -> bool:
             return True
 
 
+def is_full_edition_part(exercise: Exercise | None) -> bool:
+    """Whether an exercise asks for a function of the full edition."""
+    return isinstance(exercise, Code) and bool(exercise.part)
+
+
 def edits_raft(exercise: Exercise | None) -> bool:
     """Whether an exercise's file is the lab's `mine/raft.py`."""
     return isinstance(exercise, LabStage) and not exercise.has_own_file

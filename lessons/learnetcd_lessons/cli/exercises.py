@@ -15,7 +15,7 @@ from learnetcd_lessons.assignments.student_check import (
     check_assignment,
     watch_assignment,
 )
-from learnetcd_lessons.checks.exercise import Method, OwnMember
+from learnetcd_lessons.checks.exercise import Method, OwnMember, is_full_edition_part
 from learnetcd_lessons.cli.handover import describe_drafts, import_work
 from learnetcd_lessons.content import worked
 from learnetcd_lessons.content.chapter import (
@@ -40,6 +40,7 @@ from learnetcd_lessons.grading.debugging import debug
 from learnetcd_lessons.grading.folder import RECORDING_SUFFIX
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.grader_process import without_breakpoint_note
+from learnetcd_lessons.grading.late_files import add_late_files
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import file_watch, messages, overview
 from learnetcd_lessons.terminal.wrap import wrap_feedback
@@ -52,7 +53,7 @@ def run_start(args: argparse.Namespace) -> int:
     had_program = (args.folder / OWN_FOLDER).exists()
     if args.export:
         import_work(args.export, args.folder)
-    if written := folder.start(args.folder):
+    if written := folder.start(args.folder, with_full_edition=False):
         print(f"Created {count(len(written), 'file')} in {place}.")
     elif not had_program:
         print(f"Created {OWN_FOLDER} in {place}.")
@@ -140,6 +141,7 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
     has_debugged = is_alone and debug_in_terminal(lessons_dir, id_)
     if assigned_ids(lessons_dir, id_):
         return check_assignment(lessons_dir, progress, [id_]) == 0
+    add_late_files(lessons_dir, [id_])
     verdict = grade(lessons_dir, id_)
     if has_debugged:
         verdict = without_breakpoint_note(verdict)
@@ -321,7 +323,8 @@ def reset_course(progress: Progress) -> None:
     member = lessons_dir / MEMBER_FILE
     copies = set[Path]()
     for id_ in all_ids():
-        if folder.path_of(lessons_dir, id_) != member:
+        path = folder.path_of(lessons_dir, id_)
+        if path != member and (path.exists() or not is_full_edition_part(exercise_or_none(id_))):
             copies.update(reset_files(lessons_dir, id_))
     if member.is_file():
         copies.add(folder.back_up(member))
@@ -336,6 +339,7 @@ def reset_course(progress: Progress) -> None:
             progress.by_id.pop(id_, None)
         progress.skipped_endings.clear()
         progress.incidents.clear()
+        progress.finished_earlier.clear()
     print(f"Reset all exercises, {OWN_FOLDER} and your progress.")
     if copies:
         print(f"Your work is kept in {count(len(copies), 'file')}, each with .before in its name.")

@@ -5,9 +5,11 @@ import sys
 
 from learnetcd_lessons.assignments.student_check import describe_assignment
 from learnetcd_lessons.content import unnumbered
-from learnetcd_lessons.content.chapter import chapter_by_number
+from learnetcd_lessons.content.chapter import Chapter, all_ids, chapter_by_number
+from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.course import PATHS
-from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading import folder, my_etcd
+from learnetcd_lessons.grading.late_files import add_late_files
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import menu, messages, overview, placement, sections
 
@@ -32,7 +34,11 @@ def run_list(args: argparse.Namespace) -> int:
 
 def _current_progress() -> Progress | None:
     lessons_dir = folder.find_current()
-    return Progress.read(lessons_dir) if lessons_dir else None
+    if lessons_dir is None:
+        return None
+    progress = Progress.read(lessons_dir)
+    add_late_files(lessons_dir, my_etcd.methods())
+    return progress
 
 
 def show_chapter(name: str, args: argparse.Namespace) -> int:
@@ -40,6 +46,8 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
     chapter = unnumbered.PAGES.get(name) or chapter_by_number(int(name))
     chapter, heading = sections.find_section(chapter, args.section)
     lessons_dir = folder.find_current()
+    if lessons_dir:
+        add_late_files(lessons_dir, _ids_on(chapter))
     streams = (sys.stdin, sys.stdout, sys.stderr)
     has_no_scenes = isinstance(chapter, unnumbered.UnnumberedPage) and chapter not in (
         unnumbered.HOUR,
@@ -55,6 +63,11 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
 
     session, guide = sections.open_section(chapter, heading, lessons_dir)
     return run_on_screen(session, light=args.light, guide=guide, search=menu.search)
+
+
+def _ids_on(page: Chapter | unnumbered.UnnumberedPage) -> list[str]:
+    name = str(page.number) if isinstance(page, Chapter) else page.name
+    return [id_ for id_ in all_ids() if place_of(id_) == name]
 
 
 def run_path(args: argparse.Namespace) -> int:

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import trio
 
+from learnetcd.errors import UserError
 from learnetcd_lessons.content.endings import ETCDCTL
 from learnetcd_lessons.fault_test import PASSED_FILE
 from learnetcd_lessons.fault_test.cluster import (
@@ -19,6 +20,7 @@ from learnetcd_lessons.fault_test.history import MEMBERS, History
 from learnetcd_lessons.fault_test.report import Report
 from learnetcd_lessons.fault_test.stalls import explain_stall
 from learnetcd_lessons.grading import my_etcd
+from learnetcd_lessons.grading.progress import Progress
 
 CHECK_INTERVAL_S = 0.5
 AFTERMATH_S = 2
@@ -88,4 +90,7 @@ def run_test(
 def _has_own_methods(program: Path) -> bool:
     """A pass on methods that are still ours must not stop the course from offering the test."""
     statuses = my_etcd.statuses(program)
-    return all(statuses[id_] != "unsolved" for id_ in ETCDCTL.method_ids())
+    ids = ETCDCTL.method_ids()
+    with suppress(UserError, OSError):  # a copy may be outside any lessons folder
+        ids = Progress.read(program.parent).methods_before(ETCDCTL)
+    return all(statuses[id_] != "unsolved" for id_ in ids)

@@ -38,6 +38,7 @@ from learnetcd_lessons.checks.exercise import (
     OwnMember,
     Predict,
     edits_raft,
+    is_full_edition_part,
 )
 from learnetcd_lessons.content.chapter import (
     QUIZ,
@@ -180,8 +181,13 @@ def file_name(folder: Path | None, chapter: Chapter, exercise: Exercise) -> str:
     return lettered if is_lettered else numbered
 
 
-def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
-    """Add the missing files of all chapters, or `only` some, and return the paths written."""
+def start(
+    folder: Path, only: Iterable[Chapter] | None = None, *, with_full_edition: bool = True
+) -> list[str]:
+    """Add the missing files of all chapters, or `only` some, and return the paths written.
+
+    A learner starts without the exercises on the full edition's code (`late_files`).
+    """
     if folder.is_file():
         raise UserError(f"{folder} is a file, but a folder is required.")
     # First, because it determines the names of the subfolders.
@@ -195,6 +201,8 @@ def start(folder: Path, only: Iterable[Chapter] | None = None) -> list[str]:
             for exercise in chapter.exercises
         }
         unused = [chapter.file_of(each) for each in chapter.exercises if each.shown_in == NOT_SHOWN]
+        if not with_full_edition:
+            unused += map(chapter.file_of, filter(is_full_edition_part, chapter.exercises))
         if any(map(edits_raft, chapter.exercises)) and has_earlier_lab(
             chapter_dir(folder, chapter)
         ):

@@ -171,6 +171,7 @@ def merge_progress(imported: Progress, progress: Progress) -> None:
         if not _is_gathered(progress, progress.folder / MEMBER_FILE):
             progress.gathered = imported.gathered or progress.gathered
         progress.cells |= imported.cells
+        progress.finished_earlier |= imported.finished_earlier
         progress.incidents |= imported.incidents
         progress.skipped_endings |= imported.skipped_endings
         if folder.EDITION not in imported.later:  # its completed chapters stay complete

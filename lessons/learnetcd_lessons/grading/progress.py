@@ -38,6 +38,7 @@ from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
 from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, EXTEND, FINISH, Ending
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
+from learnetcd_lessons.old_files import second_edition
 from learnetcd_lessons.old_files.retired_exercises import RETIRED_EXERCISES
 
 
@@ -83,6 +84,8 @@ class Progress:
     """The names of the endings that are no longer the next step."""
     settled_as_optional: set[str] = field(default_factory=set)
     """Exercises that earlier versions required, but that were done or skipped only since."""
+    finished_earlier: set[int] = field(default_factory=set)
+    """The chapters that were finished in version 0.20.0 or before. They need no new exercise."""
     later: dict[str, object] = field(default_factory=dict)
     """The other top-level fields, which are preserved: the edition, or those of a later version."""
 
@@ -104,17 +107,26 @@ class Progress:
             self.incidents = set(map(str, stored.pop("incidents", ())))
             self.skipped_endings = set(map(str, stored.pop("skipped_endings", ())))
             self.settled_as_optional = set(map(str, stored.pop("settled_as_optional", ())))
+            finished = stored.pop("finished_earlier", None)
             # Keys that start with a digit are exercise IDs, and only those remain in `stored`.
             self.later = {name: stored.pop(name) for name in [*stored] if not name[:1].isdigit()}
             self.path = str(self.later.pop("path", ""))
             self.gathered = str(self.later.pop("gathered", ""))
             self.by_id = {id_: parse_exercise_progress(data) for id_, data in stored.items()}
+            if finished is None:  # only an earlier version has written this file
+                finished = [each.number for each in chapters() if self._was_finished(each)]
+            self.finished_earlier = set(map(int, finished))
         except ValueError, TypeError, AttributeError:  # not JSON, or JSON of the wrong shape
             raise UserError(
                 f"{path} is corrupt. Delete it and run "
                 f"`learnetcd lesson start {shell_command(self.folder)}`, "
                 "which keeps your files. Then `learnetcd lesson check --all` rebuilds progress."
             ) from None
+
+    def _was_finished(self, chapter: Chapter) -> bool:
+        ids = second_edition.required_ids(chapter.number, self.path)
+        ids = self._applicable([id_ for id_ in ids if id_ not in RETIRED_EXERCISES])
+        return bool(ids) and all(map(self.is_done_or_skipped, ids))
 
     @contextmanager
     def updating(self) -> Iterator[None]:
@@ -127,7 +139,7 @@ class Progress:
     def save(self) -> None:
         """Write the file atomically, so that other processes never read a partial file."""
         plain = {id_: state.to_dict() for id_, state in sorted(self.by_id.items())}
-        optional = {
+        optional: dict[str, object] = {
             "path": self.path,
             "gathered": self.gathered,
             "cells": self.cells,
@@ -136,6 +148,7 @@ class Progress:
             "settled_as_optional": sorted(self.settled_as_optional),
         }
         given = {name: value for name, value in optional.items() if value}
+        given["finished_earlier"] = sorted(self.finished_earlier)  # even if there are none
         text = json.dumps(plain | given | self.later, indent=1)
         write(self.folder / PROGRESS_FILE, f"{text}\n")
 
@@ -231,6 +244,16 @@ class Progress:
         has_methods = all(self.by_id.get(id_, ExerciseProgress()).done for id_ in ids)
         return has_methods and not is_on_the_way
 
+    def methods_before(self, ending: Ending) -> list[str]:
+        """Return the methods that an ending waits for: none that a finished chapter has gained."""
+        return [id_ for id_ in ending.method_ids() if not self._is_gained(id_)]
+
+    def _is_gained(self, id_: str) -> bool:
+        """Whether an exercise has become required after the learner had finished its chapter."""
+        number = chapter_by_id(id_).number
+        earlier = second_edition.required_ids(number, self.path)
+        return number in self.finished_earlier and id_ not in earlier
+
     def _has_tutorials(self) -> bool:
         return self.path not in PATHS or PATHS[self.path].has_tutorials
 
@@ -285,19 +308,30 @@ class Progress:
     def required_ids(self, chapter: Chapter) -> list[str]:
         """Return the IDs that complete a chapter.
 
-        A chapter that was completed in the first edition stays complete when it gains exercises.
+        A chapter that was completed in an earlier version stays complete when it gains exercises.
         """
         path = PATHS.get(self.path)
         selected = path.ids() if path and path.exercises else []  # it requires what it lists
         ids = [id_ for id_ in ids_of(chapter) if id_ in selected or not is_optional(id_, self.path)]
-        ids = [id_ for id_ in ids if can_run_here(exercise_or_none(id_))]
-        ids = [id_ for id_ in ids if not self._has_predecessor_instead(id_)]
+        ids = self._applicable(ids)
+        ids = [id_ for id_ in ids if self.is_done_or_skipped(id_) or not self._is_gained(id_)]
         if EDITION in self.later:  # the folder is newer than the first edition
             return ids
         earlier = first_edition_ids(chapter)
         if earlier and all(map(self.is_done_or_skipped, earlier)):
             return [id_ for id_ in ids if id_ in earlier]
         return ids
+
+    def _applicable(self, ids: list[str]) -> list[str]:
+        """Leave out the exercises that cannot run here, or for which an earlier one stands in."""
+        ids = [id_ for id_ in ids if can_run_here(exercise_or_none(id_))]
+        return [id_ for id_ in ids if not self._has_predecessor_instead(id_)]
+
+    def has_completed_path(self) -> bool:
+        """Whether the selected path is complete, if only as an earlier version had it."""
+        if self.path == "main" and self.finished_earlier.issuperset(second_edition.MAIN_PATH):
+            return True
+        return self.path in PATHS and self.next_id() not in PATHS[self.path].ids()
 
     def _has_predecessor_instead(self, id_: str) -> bool:
         """Whether an exercise is open, but an earlier version settled the one that it required."""

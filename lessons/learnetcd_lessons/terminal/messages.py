@@ -35,7 +35,7 @@ from learnetcd_lessons.content.chapter import (
     suffix,
     title_of,
 )
-from learnetcd_lessons.content.course import INSIDE_ROUTE, PATHS
+from learnetcd_lessons.content.course import INSIDE_ROUTE
 from learnetcd_lessons.content.endings import FINISH, Ending
 from learnetcd_lessons.content.offers import AS_COMMAND, offer_after
 from learnetcd_lessons.grading.answer_sheet import shuffled_options
@@ -85,10 +85,9 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
     if next_id is None:
         finish = f"  {FINISH.run_command:<32} see what you have built"
         return f"You have completed the course.\n{finish}{optional_route_note(progress)}"
-    path = PATHS.get(progress.path)
-    is_over = path is not None and progress.next_id() not in path.ids()
-    is_over = is_over and not progress.follows_methods()  # the last method is beyond the path
-    done = f"You have completed the {progress.path} path.\n" if is_over else ""
+    done = (
+        f"You have completed the {progress.path} path.\n" if progress.has_completed_path() else ""
+    )
     page = progress.tutorial_before(next_id)
     if page and not page.has_exercise:
         commands = {"learnetcd lab": "run it", f"learnetcd lesson {page.name}": "read it"}
