@@ -3,10 +3,12 @@
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from functools import partial
-from itertools import pairwise
+from itertools import chain, pairwise
 
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
-from learnetcd.tiny_stepper.runs.rounds import Round, round_of, with_changes_since
+from learnetcd.tiny_stepper.narration.captions.reasons import describe_edit
+from learnetcd.tiny_stepper.runs.rounds import Round, merge, round_of, with_changes_since
+from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.focus.boards import with_context
 from learnetcd.view_model.focus.nouns import (
     colored,
@@ -42,24 +44,76 @@ def shown_round(moments: Sequence[Moment]) -> Round:
     if written is None or written.starts[0] != first:
         return round_of(moments)
     if first == 0:
-        return Round(first, moments[-1], with_caption(_still(moments[-1].beat), written.caption))
-    bounds = [*(start - first for start in written.starts), len(moments)]
-    rounds = [round_of(moments[start:end]) for start, end in pairwise(bounds)]
-    _, main, told = next((one for one in rounds[::-1] if one.beat.kind not in ASIDES), rounds[-1])
-    beat = _join([one.beat for one in rounds])
-    if told.kind in ("timeout", "elected", "message"):  # a later fsync would take these away
-        after = replace(beat.after, meters=told.after.meters, arrived=told.after.arrived)
-        beat = replace(beat, after=after)
-    beat = replace(beat, why=told.why, citation=told.citation, code=told.code, focus=told.focus)
-    beat = replace(beat, kind=told.kind, topic=told.topic, label=told.label)
+        main, beat = moments[-1], _still(moments[-1].beat)
+    else:
+        bounds = [*(start - first for start in written.starts), len(moments)]
+        parts = [moments[start:end] for start, end in pairwise(bounds)]
+        rounds = [round_of(part) for part in parts]
+        _, main, told = _round_about(written.about, parts) or _last_event(rounds)
+        beat = _with_evidence(_join([one.beat for one in rounds], told), main, moments)
+    beat = replace(beat, caption=written.caption, written_caption=written.caption)
     if written.why:
         beat = replace(beat, why=written.why, citation="")
-    return Round(first, main, with_caption(beat, written.caption))
+    elif main.edited_code:  # the scene itself says what it has changed
+        beat = replace(
+            beat, why=beat.why.replace(describe_edit(main.edited_code.function), "").strip()
+        )
+    return Round(first, main, beat)
+
+
+def _round_about(function: str, parts: Sequence[Sequence[Moment]]) -> Round | None:
+    """The last step that has called a function, with its round. A copy may not have that."""
+    if not function:
+        return None
+    steps = [(step, part) for part in reversed(parts) for step in reversed(part)]
+    own = ((step, part, step.beat.code) for step, part in steps)
+    others = ((step, part, code) for step, part in steps for code in _outlined_calls(step))
+    for step, part, code in chain(own, others):
+        if code and code.function == function:
+            return Round(part[0].beat.last, step, replace(merge(part, step), code=code))
+    return None
+
+
+def _outlined_calls(step: Moment) -> list[CodeView]:
+    return [item.view() for item in step.outline.items] if step.outline else []
+
+
+def _last_event(rounds: Sequence[Round]) -> Round:
+    return next((one for one in reversed(rounds) if one.beat.kind not in ASIDES), rounds[-1])
+
+
+def _with_evidence(beat: Beat, main: Moment, moments: Sequence[Moment]) -> Beat:
+    """Restore what each step has left out for its own caption, so that the author's can choose."""
+    steps = [moment.beat for moment in moments]
+    alike = (step for step in steps if (step.kind, step.topic) == (main.beat.kind, main.beat.topic))
+    subjects = [*beat.subjects, *(subject for step in alike for subject in step.subjects)]
+    sent = {f"message-{one.message.id}": one.message.kind for one in beat.flights if one.start == 0}
+    kinds = {sent[subject] for subject in subjects if subject in sent}
+    subjects += (element for element, kind in sent.items() if kind in kinds)
+
+    # A count ends with its decision, and a step that is about a client has none of the copies.
+    reads = (meter for moment in moments for meter in moment.meters if meter.kind == "read")
+    decided = (meter for meter in (*reads, *main.meters) if meter.reached)
+    meters = {meter.id: meter for meter in (*decided, *moments[-1].meters)}
+    copies = {one.id: one.copies for step in steps for one in step.after.members if one.copies}
+    members = (
+        replace(one, copies=copies.get(one.id)) if one.role == "leader" else one
+        for one in beat.after.members
+    )
+    after = replace(
+        beat.after,
+        members=tuple(members),
+        meters=tuple(meters.values()),
+        lost=tuple(message for step in steps for message in step.after.lost),
+        shows_client=any(step.after.shows_client for step in steps),
+    )
+    return replace(beat, after=after, subjects=tuple(dict.fromkeys(subjects)))
 
 
 def join_moments(moments: Sequence[Moment]) -> Beat:
     """The beat has the last round's caption, and the code of the edit if that ran."""
-    beat = _join(list(_rounds(moments)))
+    rounds = list(_rounds(moments))
+    beat = _join(rounds, rounds[-1])
     edited = [moment.edited_code for moment in moments if moment.edited_code]
     return replace(beat, code=edited[-1]) if edited else beat
 
@@ -72,14 +126,16 @@ def _still(beat: Beat) -> Beat:
     return replace(still, first=0, kind="start", focus=(), subjects=(), waited_ms=0)
 
 
-def _join(rounds: Sequence[Beat]) -> Beat:
+def _join(rounds: Sequence[Beat], told: Beat) -> Beat:
+    """Play the rounds one after another, with the words and the code of one of them."""
     waypoints = list(rounds[0].waypoints)
     for beat in rounds[1:]:
         before, ready = (replace(frame, messages=()) for frame in (beat.before, beat.ready))
         waypoints += [Waypoint(before, ready), *beat.waypoints]
     return replace(
-        rounds[-1],
+        told,
         first=rounds[0].first,
+        last=rounds[-1].last,
         before=rounds[0].before,
         ready=rounds[0].ready,
         after=with_changes_since(rounds[0].before, rounds[-1].after),
@@ -90,7 +146,7 @@ def _join(rounds: Sequence[Beat]) -> Beat:
 
 
 def with_caption(beat: Beat, text: str) -> Beat:
-    """Give a beat an author's caption, and point out what that names."""
+    """Give a beat an author's caption, and point out only what that names."""
     if beat.board:
         caption = link_words(text, names_on_board(beat.board))
         subjects = with_context(beat.board, [*beat.subjects, *caption.elements])

@@ -7,15 +7,19 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from learnetcd.tiny_stepper.narration.beats.data import with_data
+from learnetcd.tiny_stepper.narration.beats.frames import client_of
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
 from learnetcd.tiny_stepper.narration.inside import with_inside
 from learnetcd.tiny_stepper.runs.long_beats import shown_round, with_caption
 from learnetcd.tiny_stepper.runs.request_rounds import ends_request, request_so_far
 from learnetcd.tiny_stepper.runs.rounds import Round
 from learnetcd.view_model.focus.author_notes import with_labels
+from learnetcd.view_model.focus.hidden import without
 from learnetcd.view_model.focus.logs import with_log_grid
+from learnetcd.view_model.focus.order import with_focus
+from learnetcd.view_model.focus.subjects import Focus, named_entries
 from learnetcd.view_model.model import Beat, map_frames
-from learnetcd.view_model.pictures import DATA, INSIDE, LOGS
+from learnetcd.view_model.pictures import DATA, INSIDE, LOGS, RAFT
 
 
 def ends_press(moments: Sequence[Moment], number: int, picture: str) -> bool:
@@ -44,6 +48,8 @@ def latest_caption(moments: Sequence[Moment]) -> Written | None:
 def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str = "") -> Beat:
     """Draw the beat that ends with the last of these moments. Some pictures show one member."""
     written = moments[-1].written if beat.written_caption else None
+    if written and picture in (RAFT, LOGS):
+        beat = _focused(without(beat, written.hides if picture == RAFT else ()), moments[-1])
     if picture == LOGS:
         beat = map_frames(beat, with_log_grid)
     elif picture == DATA:
@@ -54,4 +60,15 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
         return beat
     if written.labels:
         beat = with_labels(beat, written.labels)
-    return replace(with_caption(beat, written.caption), aside=written.note)
+    if beat.board:
+        beat = with_caption(beat, written.caption)
+    return replace(beat, aside=written.note)
+
+
+def _focused(beat: Beat, moment: Moment) -> Beat:
+    """Show the evidence for an author's caption."""
+    clients = [client_of(request) for request in moment.requests]
+    entries = named_entries(beat, listed=())
+    return with_focus(
+        beat, Focus(entries=entries, is_written=True, recent_requests=lambda: clients)
+    )

@@ -75,6 +75,8 @@ class Animation:
         self.beats: list[model.Beat] = []
         self.old_term_replies: set[str] = set()
         """The IDs of the replies to outdated requests. A rejection does not say why it was sent."""
+        self.rejections: set[tuple[str, int, str]] = set()
+        """The candidate, the term and the voter of each rejection that a candidate has received."""
 
     def add(
         self,
@@ -183,12 +185,16 @@ class Animation:
         """Draw the votes that a member has counted. A student's may win with any number."""
         name = member.name
         yes = [id_ for voter, id_ in self.ids.items() if voter == name or voter in voters]
+        no = [
+            id_ for voter, id_ in self.ids.items() if (name, member.term, voter) in self.rejections
+        ]
         return vote_meters(
             member.id,
             name,
             member.term,
             {"": [self.ids[voter] for voter in roster or self.ids]},
             yes,
+            set(no).difference(yes),
             has_won=member.role == "leader",
             quorum=quorum,
         )

@@ -16,6 +16,7 @@ from learnetcd.tiny_stepper.simulator.client import CLIENT, TIMEOUT, Request, Re
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.tiny_stepper.simulator.state import State
+from learnetcd.view_model.focus.hidden import Hidden
 from learnetcd.view_model.pictures import RAFT
 
 Script = Iterator[Command]
@@ -61,10 +62,13 @@ def require(condition: object, problem: str) -> None:
 class Driver:
     """Acts on one run."""
 
-    def __init__(self, run: TinyRun, picture: str = RAFT, member: str = "") -> None:
+    def __init__(
+        self, run: TinyRun, picture: str = RAFT, member: str = "", hides: tuple[Hidden, ...] = ()
+    ) -> None:
         self._run = run
         self._picture = picture
         self._member = member
+        self._hides = hides
         self.promises = dict.fromkeys(NAMES, Promise())
         self.delayed_links: frozenset[tuple[str, str]] = frozenset()
         """The senders and receivers whose messages stay in flight during `run`."""
@@ -124,16 +128,20 @@ class Driver:
         caption: str,
         *facts: bool,
         why: str = "",
+        about: str = "",
         is_key: bool = False,
         labels: Mapping[str, str] | None = None,
     ) -> None:
         """Make one round of the steps since the previous caption. The facts prove this one.
 
         The last key caption makes the scene's point, so a page shows it first. A label, as in
-        `{"Oak": "paused"}`, stands beside a member or a row for this caption only.
+        `{"Oak": "paused"}`, stands beside a member or a row for this caption only. The code and
+        the reason are those of the last event, or of the last call of the function `about`.
         """
         require(all(facts), f"It goes differently on this code. Expected: “{caption}”")
-        written = Written(caption, why, self._picture, self._member, is_key)
+        written = Written(
+            caption, why, self._picture, self._member, is_key, about=about, hides=self._hides
+        )
         write_caption(self._run.moments, written._replace(labels=tuple((labels or {}).items())))
 
     def voters(self) -> set[str]:

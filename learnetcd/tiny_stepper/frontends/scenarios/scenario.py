@@ -15,6 +15,7 @@ from typing import TypedDict, Unpack
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.simulator.loading.edit import with_edit
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
+from learnetcd.view_model.focus.hidden import Hidden
 from learnetcd.view_model.pictures import RAFT
 
 
@@ -39,6 +40,8 @@ class Scenario:
     picture: str = RAFT
     member: str = ""
     """The picture of its captions, and the member whose inside or store that shows."""
+    hides: tuple[Hidden, ...] = ()
+    """What the picture of the cluster leaves out, because the scene is not about it."""
 
     def configure(self, sources: Sources) -> Sources:
         """The same code, with this scenario's cluster size and limits."""
@@ -59,6 +62,7 @@ class Settings(TypedDict, total=False):
     edit: tuple[str, str]
     picture: str
     member: str
+    hides: tuple[Hidden, ...]
 
 
 def scene(

@@ -42,7 +42,7 @@ class Trial:
         self.run = run
         self.verdict = Verdict("passed")
         self._scenario = scenario
-        self._driver = Driver(run, scenario.picture, scenario.member)
+        self._driver = Driver(run, scenario.picture, scenario.member, scenario.hides)
         self._changed_vote = ""
 
     @classmethod

@@ -39,13 +39,14 @@ def draw(
 ) -> model.Frame:
     """The cluster as it is now, without its routine messages.
 
-    The `winner` has just been elected, so its meter still shows its votes.
+    The `winner` has just been elected, so it still shows its votes, as does any rival leader.
     """
     members = []
     meters: list[model.Meter] = []
     quorum = _quorum(animation, world)
+    won_term = world.states[winner].term if winner else None
     for state, member in zip(world.states.values(), draw_members(animation, world), strict=True):
-        if state.voters is not None and (state.role == "candidate" or state.name == winner):
+        if state.voters is not None and (state.role == "candidate" or state.term == won_term):
             saving = _saving_voters(world, state.name, state.term)
             votes = animation.votes(member, state.voters, state.quorum, state.roster)
             meters += (replace(meter, saving=saving) for meter in votes)
@@ -74,6 +75,8 @@ def draw(
         for name, machine in world.machines.items()
         if machine.failure
     ]
+    if world.sources.edit:
+        marks.append("edited code")
     voters = tuple(IDS[name] for name in newest_roster(world.states))
     first = int(world.sources.is_whole)  # the first snapshot needs no leader
     has_led = frame.last_index > first or any(member.role == "leader" for member in members)
@@ -153,7 +156,7 @@ def clients(
         for request in requests
         if request.id in waiting or request.response.state == "waiting" or request is requests[-1]
     ]
-    return tuple(_client(request) for request in shown[-MAX_CLIENTS:])
+    return tuple(client_of(request) for request in shown[-MAX_CLIENTS:])
 
 
 def with_lost_messages(frame: model.Frame, sent: Sequence[model.Message], name: str) -> model.Frame:
@@ -260,7 +263,8 @@ def _saving_voters(world: World, candidate: str, term: int) -> tuple[int, ...]:
     )
 
 
-def _client(request: Request) -> model.Client:
+def client_of(request: Request) -> model.Client:
+    """A request as it is on the client's card."""
     response = request.response
     state = response.state
     if request.verb == "watch" and state == "waiting":

@@ -21,6 +21,7 @@ from learnetcd.view_model import model
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.task_outline import TaskOutline
 from learnetcd.view_model.focus.author_notes import Labels
+from learnetcd.view_model.focus.hidden import Hidden
 from learnetcd.view_model.run import Verb
 
 ProgramVerb = Literal[
@@ -137,6 +138,9 @@ class Written(NamedTuple):
     """The member whose inside or store the picture shows, if any."""
     is_key: bool
     labels: Labels = ()
+    about: str = ""
+    """The function whose step gives it its code and its reason, if that is not the last event."""
+    hides: tuple[Hidden, ...] = ()
     note: str = ""
     """The line below the caption."""
     starts: tuple[int, ...] = ()
@@ -187,6 +191,8 @@ class Moment:
     """A call in its step of a function that the user has edited."""
     statement: Statement | None = None
     """What a round says about its step, if not its caption."""
+    meters: tuple[model.Meter, ...] = ()
+    """All counts, of which its beat has only those that concern its caption."""
     wire: Mapping[str, tuple[Any, bytes]] = field(default_factory=dict)
     """Each message in flight with its bytes, even a routine one, by its ID."""
     uses_v3: bool = False

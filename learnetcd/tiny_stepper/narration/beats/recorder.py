@@ -104,10 +104,11 @@ class Recorder(Stepper):
         has_run = step.name and step.cause != "crash"
         edited = edited_code_of(machines[step.name]) if has_run else None
         differences = differences_in(machines[step.name], code.call) if step.name else ()
-        beat, words = self._add_beat(step, code.view, edited, differences)
+        beat, words, meters = self._add_beat(step, code.view, edited, differences)
         return replace(
             self._moment(command, step, beat),
             statement=words.statement,
+            meters=meters,
             details={name: details_of(machine) for name, machine in machines.items()},
             outline=outline_of(step, machines[step.name], code, message_ids) if step.name else None,
             edited_code=edited,
@@ -362,7 +363,7 @@ class Recorder(Stepper):
 
     def _add_beat(
         self, step: Step, code: CodeView, edited: CodeView | None, differences: tuple[str, ...]
-    ) -> tuple[model.Beat, Words]:
+    ) -> tuple[model.Beat, Words, tuple[model.Meter, ...]]:
         animation = self.animation
         sent = [frames.drawn(animation, packet) for packet in step.sent if not packet.is_routine]
         arrived = []
@@ -413,7 +414,7 @@ class Recorder(Stepper):
         if frame.follows_requests:
             beat = with_entry_names(beat, kept=before.drawn_messages)
             animation.beats[-1] = beat  # the next beat starts with these labels
-        return self._with_passing_time(beat, step), words
+        return self._with_passing_time(beat, step), words, frame.meters
 
     def _frames_around(
         self, step: Step, sent: Sequence[model.Message]
@@ -428,7 +429,10 @@ class Recorder(Stepper):
         frame = replace(frame, meters=(*frames.read_meters(step, world), *frame.meters))
         before = animation.beats[-1].after if animation.beats else frame
         frame = replace(frame, clients=frames.clients(world.requests, before.clients))
-        frame = with_split_vote(with_earlier_commits(frame, before))
+        frame = with_earlier_commits(frame, before)
+        candidates = (name for name, state in step.after.items() if state.role == "candidate")
+        if not any(world.gates(name, "fsync") for name in candidates):  # their requests have left
+            frame = with_split_vote(frame)
         frame = with_observations(frame, before, world)
         frame = frames.with_lost_messages(frame, sent, step.name)
         if step.cause == "message" and step.packet:

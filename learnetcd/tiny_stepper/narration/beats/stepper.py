@@ -9,6 +9,7 @@ from learnetcd.tiny_stepper.drawing.frames.journal import Journal, Status
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import skips_log
 from learnetcd.tiny_stepper.narration.beats import frames
 from learnetcd.tiny_stepper.narration.beats.routine import classify
+from learnetcd.tiny_stepper.narration.captions.words import kind_of
 from learnetcd.tiny_stepper.narration.step import Step
 from learnetcd.tiny_stepper.simulator.activity import Activity
 from learnetcd.tiny_stepper.simulator.client import CANCELED, CONNECTION_LOST, NO_RESPONSE, Request
@@ -94,6 +95,10 @@ class Stepper:
             classify(packet, step, world)
             if _answers_old_term(packet, step):
                 self.animation.old_term_replies.add(self._id(packet))
+        for packet in step.received if step.name else ():
+            reply = packet.message
+            if kind_of(packet) == "crossed-ballot" and reply.term == step.old.term:
+                self.animation.rejections.add((reply.receiver, reply.term, reply.sender))
         if step.failures or step.cause == "tick":
             changed = [name for name in step.after if step.before[name] != step.after[name]]
             senders = sorted(step.sent, key=lambda packet: packet.is_routine)

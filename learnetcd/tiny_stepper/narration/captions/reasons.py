@@ -107,4 +107,9 @@ def _resent_to(step: Step) -> list[str]:
 
 def without_rule(words: Words, function: str) -> Words:
     """The words for a step that has run an edit, which may have removed any rule."""
-    return words._replace(rule="", facts=(f"This step ran the edit of `{function}`.", *words.facts))
+    return words._replace(rule="", facts=(describe_edit(function), *words.facts))
+
+
+def describe_edit(function: str) -> str:
+    """What stands in for the rule."""
+    return f"This step ran the edit of `{function}`."

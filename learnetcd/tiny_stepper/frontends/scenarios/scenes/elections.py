@@ -24,7 +24,7 @@ RANDOM_TIMEOUTS = "The voting rules provide safety. Random timeouts only make an
 TIMER_RUNS_ON = "Otherwise, a candidate that cannot win could hold back one that can, forever."
 
 
-@scene("Voting for every candidate", edit=ALWAYS_GRANT)
+@scene("Voting for every candidate", edit=ALWAYS_GRANT, hides=("logs",))
 def yes_to_everybody(driver: Driver) -> Script:
     """If members vote for every candidate, one term can have two leaders."""
     yield from driver.set_timers(S1=1200, S2=1800, S3=1200)
@@ -34,7 +34,7 @@ def yes_to_everybody(driver: Driver) -> Script:
     yield from driver.deliver(S1, S2)
     driver.say("S2 votes for S1, whose request arrives first.", driver[S2].voted_for == S1)
     yield from driver.deliver(S3, S2)
-    driver.say("S2 votes for S3 as well.", driver[S2].voted_for == S3)
+    driver.say("S2 votes for S3, as it did for S1.", driver[S2].voted_for == S3)
     yield from driver.deliver(S2, S1)
     driver.say("S1 counts two of three votes, and becomes the leader.", leads(driver, S1, term=1))
     yield from driver.deliver(S2, S3)
@@ -134,7 +134,7 @@ def vote_memory(driver: Driver) -> Script:
     )
 
 
-@scene("What if the vote is split?")
+@scene("What if the vote is split?", hides=("logs",))
 def split(driver: Driver) -> Script:
     """A split vote leaves a term without a leader. It costs time, but never safety."""
     yield from driver.set_timers(S1=1200, S2=1200, S3=1200)
