@@ -12,7 +12,7 @@ To change a chapter, edit its `lesson.md` in `lessons/`.
 Modules, in reading order: `command`, `workspace` (reuses the last build), `source_files` (what
 Sphinx reads), `chapter_page` (renders a chapter), `listing_runs` (beats in which a listing runs),
 `start_page`, `progress` (the ticks), `indexes` (the lists of terms, rules, trace events and
-claims), `api_reference`, `frames` (recorded runs that a reader can step through),
+claims), `api_reference`, `frames` (recorded runs that a reader can step through), `tiny_scenes`,
 `transcript_lexer`, `conf` (the Sphinx settings), `search_page`, `redirects` (old addresses).
 
 `site` adds Python to the pages, using `scene_pages`, `playground_page`, `teach_page`,

@@ -174,7 +174,7 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
             return configurations.examples_table(name)
         case lesson.Source(symbol):
             return _listing_block(chapter, symbol)
-        case lesson.ScenePart(name, in_strip=True):
+        case lesson.ScenePart(name, in_strip=True) if not chapter.tiny_scene(name):
             figure = picture_of_scene(chapter, part)
             claim = chapter.scene(name).claim
             picture = figure_block(figure, claim, open_scene_command(chapter, name))
@@ -182,9 +182,12 @@ def part_text(chapter: Chapter, part: lesson.Part) -> str:
         case lesson.ScenePart(name):
             answers_a_quiz = name in lesson.scenes_that_answer_a_quiz(chapter.body())
             has_poster = not (answers_a_quiz or chapter.is_introductory)
-            return raw_html(frames.stage_element(name, has_poster=has_poster))
+            return raw_html(
+                frames.stage_element(frames.run_name(chapter, name), has_poster=has_poster)
+            )
         case lesson.StatementPart(text, name):
-            return f"**{text}**\n\n{raw_html(frames.collapsible_stepper(name))}"
+            stepper = frames.collapsible_stepper(frames.run_name(chapter, name))
+            return f"**{text}**\n\n{raw_html(stepper)}"
         case lesson.QuizPart(name):
             return quiz_block(chapter, chapter.quiz(name))
         case lesson.WalkPart():
@@ -267,7 +270,7 @@ def quiz_block(chapter: Chapter, quiz: Quiz) -> str:
             if lesson.is_shown_after_quiz(chapter.body(), quiz.name, option.refuted_by):
                 feedback += " The player below shows this run."
             else:
-                run = frames.collapsible_stepper(option.refuted_by)
+                run = frames.collapsible_stepper(frames.run_name(chapter, option.refuted_by))
         is_right = not isinstance(option, Wrong)
         rows.append(answer_html(f"{letter}. {option.text}", feedback, run, is_right=is_right))
     if chapter.is_page:  # its answers would overwrite its owner's

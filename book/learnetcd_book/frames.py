@@ -15,15 +15,20 @@ from typing import Any
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd.stepping.stage import Stage
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.view_model.transcript_format import ID
 from learnetcd.views.figures.svg import element
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.stage_script import beat_to_json, build_poster, build_switchable_script
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_to_json
+from learnetcd_book.tiny_scenes import record_scene
+from learnetcd_lessons.content.chapter import Chapter
 
 MAX_STOPS = 60
 """A longer run is truncated, to keep the book small."""
+TINY_PREFIX = "tiny."
+"""It begins the name of a tiny scene's run, because a scene of the library may have its name."""
 RESULT = "The result of the commands below. Run them to see each step."
 
 
@@ -48,9 +53,14 @@ def pack_run(run: object) -> str:
     return base64.b64encode(zlib.compress(plain.encode(), zlib.Z_BEST_COMPRESSION)).decode()
 
 
+def run_name(chapter: Chapter, scene: str) -> str:
+    """Return the name of the run that a chapter shows for a scene."""
+    return TINY_PREFIX + scene if chapter.tiny_scene(scene) else scene
+
+
 def collapsible_stepper(name: str) -> str:
     """Return a collapsible element that contains the stepper for the run `name`."""
-    summary = f"<summary>Step through <code>{name}</code> here</summary>"
+    summary = f"<summary>Step through <code>{name.removeprefix(TINY_PREFIX)}</code> here</summary>"
     return f'<details class="frames" data-run="{name}" data-at-start>{summary}</details>'
 
 
@@ -60,7 +70,7 @@ def stage_element(name: str, *, following: str = "", has_poster: bool = False) -
     `following` is the address of the page that it offers at the end. With `has_poster`, it shows
     the scene's key moment until the reader starts it.
     """
-    summary = element("summary", f"The run {name}")
+    summary = element("summary", f"The run {name.removeprefix(TINY_PREFIX)}")
     at_start = None if has_poster else ""  # None omits the attribute
     return element(
         "details",
@@ -93,6 +103,11 @@ def run_script(name: str, stage: Stage, command: str, has_python: bool) -> str:
             for each in filter(None, (script, script.get("other"))):
                 each["scene_end"] = session.view().length
     return _as_script(name, run)
+
+
+def tiny_script(name: str, scene: Scenario, has_python: bool) -> str:
+    """Return `runs/NAME.js` for a scene of the tiny edition."""
+    return _as_script(name, record_scene(scene, has_code=not has_python))
 
 
 def incident_script(name: str, session: Session, notice: str) -> str:

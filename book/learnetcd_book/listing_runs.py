@@ -15,16 +15,20 @@ from typing import NamedTuple
 from learnetcd.etcd.tracing import Rule, member_name
 from learnetcd.stepping.code_view.conditions import find_check
 from learnetcd.stepping.stage import Stage
+from learnetcd.tiny_stepper.runs.round_beats import RoundBeats
 from learnetcd.util.source_lookup import find_module_file
 from learnetcd.view_model.code import CodeView, record, view_of
 from learnetcd.view_model.model import Beat
+from learnetcd.view_model.run import Beats
 from learnetcd.views.figures.svg import element
 from learnetcd.views.widgets.stage_script import build_film_script, heading
 from learnetcd_book import frames
+from learnetcd_book.tiny_scenes import played_scene
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
 from learnetcd_lessons.terminal.pages import played
 
 PACKAGES = ("learnetcd.etcd.raft.", "learnetcd.etcd.store_v2.", "learnetcd.etcd.store_v3.")
+TINY = "learnetcd.tiny."
 RULE_IS_OFF = re.compile(r"^rule \S+ off|^setup:.*broken", re.MULTILINE)
 MAX_SCENES = 2
 """Of the first scenes that run the code, the one that takes the most paths is shown."""
@@ -36,15 +40,16 @@ MAX_SEARCHED_STEPS = 40
 class _Run(NamedTuple):
     """A scene, and its beats that run the listed code."""
 
-    stage: Stage
+    stage: Beats
     beats: list[Beat]
 
 
 def run_element(chapter: Chapter, symbol: str) -> str:
     """Return the element for `theme/book.js`, or "" if no scene of the chapter runs this code."""
-    if not symbol.startswith(PACKAGES):
+    if not symbol.startswith((TINY, *PACKAGES)):
         return ""
-    runs = list(islice(_runs_of(chapter, symbol), MAX_SCENES))
+    find_runs = _tiny_runs_of if symbol.startswith(TINY) else _runs_of
+    runs = list(islice(find_runs(chapter, symbol), MAX_SCENES))
     if not runs:
         return ""
     stage, beats = max(runs, key=lambda run: len(run.beats))
@@ -54,13 +59,29 @@ def run_element(chapter: Chapter, symbol: str) -> str:
     return element("details", summary, class_="listing-run", data_script=frames.pack_run(film))
 
 
+def _tiny_runs_of(chapter: Chapter, symbol: str) -> Iterator[_Run]:
+    """Yield the unedited scenes of the tiny edition whose Code shows this method."""
+    module, _, method = symbol.partition(":")
+    path = module.removeprefix(TINY).replace(".", "/") + ".py"
+    for scene in map(chapter.tiny_scene, chapter.referenced_scenes()):
+        if scene and not scene.edit:
+            stage = RoundBeats(played_scene(scene))
+            by_path: dict[object, Beat] = {}
+            for beat in stage.beats(first=1):
+                if beat.code and (beat.code.path, beat.code.method) == (path, method):
+                    by_path.setdefault(path_through(beat.code), beat)
+            if by_path:
+                yield _Run(stage, list(by_path.values())[:MAX_BEATS])
+
+
 def _runs_of(chapter: Chapter, symbol: str) -> Iterator[_Run]:
-    """Yield the scenes that run this code. Those that disable a rule come last."""
+    """Yield the full edition's scenes that run this code. Those that disable a rule come last."""
 
     def disables_a_rule(name: str) -> bool:
         return RULE_IS_OFF.search(chapter.scene_text(name)) is not None
 
-    unique_names = dict.fromkeys([*chapter.referenced_scenes(), *chapter.scene_names()])
+    shown = [name for name in chapter.referenced_scenes() if not chapter.tiny_scene(name)]
+    unique_names = dict.fromkeys([*shown, *chapter.scene_names()])
     for name in sorted(unique_names, key=disables_a_rule):
         stage = stage_of(chapter.number, name)
         if beats := beats_that_run(stage, symbol):

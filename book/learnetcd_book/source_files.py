@@ -121,7 +121,7 @@ def library_scenes_in_book() -> list[str]:
     """Return the names of the library's scenes that a chapter or the appendix shows."""
     names = {part.scene for part in claims.parts() if isinstance(part, ScenePart)}
     for chapter in chapters():
-        names.update(chapter.referenced_scenes())
+        names.update(frames.run_name(chapter, name) for name in chapter.referenced_scenes())
     return [name for name in LIBRARY if name in names]
 
 
@@ -142,11 +142,14 @@ def build_chapter(number: int, has_python: bool) -> Texts:
 def _own_scenes(chapter: Chapter, has_python: bool) -> Texts:
     """Make the runs of the scenes that a text shows, and that are not in the library."""
     texts = {}
-    for name in set(chapter.referenced_scenes()) - set(LIBRARY):
-        stage = Stage(played(chapter.scene(name)))
-        texts[frames.run_path(name)] = frames.run_script(
-            name, stage, open_scene_command(chapter, name), has_python
-        )
+    for name in chapter.referenced_scenes():
+        run = frames.run_name(chapter, name)
+        if scene := chapter.tiny_scene(name):
+            texts[frames.run_path(run)] = frames.tiny_script(run, scene, has_python)
+        elif name not in LIBRARY:
+            stage = Stage(played(chapter.scene(name)))
+            command = open_scene_command(chapter, name)
+            texts[frames.run_path(run)] = frames.run_script(run, stage, command, has_python)
     return texts
 
 

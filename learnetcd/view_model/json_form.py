@@ -39,7 +39,7 @@ _SOURCE_FIELDS: dict[type, tuple[str, ...]] = {
     board.BoardRow: ("holds", "shows_image"),
     board.CountdownRing: ("measures",),
     board.Tile: ("verb",),
-    CodeView: ("traced_step", "whole_lines"),
+    CodeView: ("traced_step", "whole_lines", "method"),
     StageView: ("single_steps", "lanes", "is_own"),
 }
 """A browser gets what is built from these: the meters, the diagram's rows, and a status."""

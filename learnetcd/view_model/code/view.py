@@ -76,6 +76,8 @@ class CodeView:
     traced_step: TracedStep | None = field(default=None, compare=False, repr=False)
     whole_lines: tuple[CodeLine, ...] = field(default=(), compare=False, repr=False)
     """If `lines` is an excerpt: the whole function, for a view that has room for it."""
+    method: str = ""
+    """Its qualified name, if it is the tiny edition's. A chapter may then fold it."""
 
     def at_box(self, name: str) -> CodeView:
         """The same code, as that of one box of a picture."""

@@ -88,7 +88,8 @@ def edited_code_of(machine: Machine) -> CodeView | None:
     sources = machine.world.sources
     for call in reversed(machine.activity.calls):
         if change := _change_in(call, sources):
-            view = with_marks(view_of(call, machine.name, line=change.line), call, sources.changes)
+            view = _with_path(view_of(call, machine.name, line=change.line), call)
+            view = with_marks(view, call, sources.changes)
             lines = (replace(line, is_decisive=line.edit == "+") for line in view.lines)
             return _with_file_names(replace(view, lines=tuple(lines)))
     return None
@@ -116,7 +117,7 @@ def view_at(call: Call, member: str, sources: Sources, line: int, note: str) -> 
 
 def _with_path(view: CodeView, call: Call | None) -> CodeView:
     """The view of a copy has only its file's name, but two files are named store.py."""
-    return replace(view, path=call.path) if call else view
+    return replace(view, path=call.path, method=call.qualified_name) if call else view
 
 
 def _noted(view: CodeView, note: str) -> CodeView:

@@ -54,7 +54,7 @@ def apply_folds(view: CodeView, folds: Sequence[Fold]) -> CodeView:
     """Reduce the view of a folded method to its first line."""
     for fold in folds:
         if Path(view.path).match(fold.file_name) and view.lines[0].number == fold.line:
-            return replace(view, lines=view.lines[:1], whole_lines=(), summary=fold.note)
+            return replace(view, lines=view.lines[:1], whole_lines=(), method="", summary=fold.note)
     return view
 
 

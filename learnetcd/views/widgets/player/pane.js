@@ -267,7 +267,9 @@ function localState(name, script, beat, code) {
   else if (carriesCode(script)) tabs.code = "Code";
   const state = { name, title: tabs[name], tab: name, tabs, step: beat.last, member: 0, offers: [] };
   if (name === "why") return { ...state, page: reasonPage(beat) };
-  return name === "code" && carriesCode(script) ? { ...state, page: codePage(code) } : state;
+  // Python's page is worth the wait, because it folds the answers to exercises.
+  const hasCode = carriesCode(script) && !script.interactive;
+  return name === "code" && hasCode ? { ...state, page: codePage(code) } : state;
 }
 
 /** @param {Script} script */
