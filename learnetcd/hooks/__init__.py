@@ -9,5 +9,5 @@
     guesses/  the errors that answer a wrong guess at the API
 
 Modules, in reading order: `hooks`, `notebook`; the values `entry`, `literals` and `results`;
-`arguments`, `wrong_attributes`, `determinism`.
+`arguments`, `wrong_attributes`, `determinism`, `freezer`.
 """

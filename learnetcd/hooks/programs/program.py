@@ -16,6 +16,7 @@ from trio.testing import wait_all_tasks_blocked
 
 from learnetcd.errors import RequestError, TimeLimitError, UserError
 from learnetcd.hooks.determinism import ordered_scheduling
+from learnetcd.hooks.programs.processes import Owner, Processes
 from learnetcd.util.seeded_random import seeded_random
 
 MAX_STEPS_AT_ONE_TIME = 100_000
@@ -31,6 +32,8 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
     def __init__(self, limit_ms: int) -> None:
         self.has_ended = False
         """Once this is true, the cluster stays as it is, even if tasks are still cleaning up."""
+        self.processes = Processes()
+        self._is_cluster_running = False
         self._limit_ms = limit_ms
         self._ends_at_ms = self.now_ms + limit_ms
         self._scheduling = ExitStack()
@@ -93,6 +96,7 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
         self.has_ended = True
         self._failure = failure
         self._scope.cancel()
+        self.processes.release(everything=True)
         for event in self._waiters:
             event.set()
 
@@ -114,10 +118,20 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
     @contextmanager
     def ending_on_failure(self) -> Iterator[None]:
         """Pass a hook's exception to the caller of `run_program`, past the program's handlers."""
+        was_running, self._is_cluster_running = self._is_cluster_running, True
         try:
             yield
         except BaseException as error:  # `pytest.fail` and `sys.exit` raise no `Exception`
             self.end(error)
+        finally:
+            self._is_cluster_running = was_running
+
+    def stop_tasks(self, owner: Owner) -> None:
+        """Stop the tasks of a client that has just been paused, or has crashed."""
+        # A hook runs in whichever task has made the cluster take its step.
+        caller = None if self._is_cluster_running else trio.lowlevel.current_task()
+        if not self.has_ended:
+            self.processes.stop(owner, caller)
 
     # -- running the cluster ----------------------------------------------------------------------
 
@@ -131,6 +145,7 @@ class CommonProgram(trio.abc.Clock, trio.abc.Instrument):
     def _take_turn(self) -> None:
         """Take steps until a task can continue."""
         for _ in range(STEPS_PER_TURN):
+            self.processes.release()
             for event, predicate in self._waiters.items():
                 if predicate():
                     event.set()

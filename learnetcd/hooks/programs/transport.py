@@ -27,6 +27,8 @@ URL_PREFIX = "http://S"
 """A member's URL is this, followed by its ID."""
 MAX_NAME_LENGTH = 20
 """A longer name would not fit in the pictures."""
+CLOCK_STEP_S = 0.001
+"""A running task notices a deadline within this time."""
 
 
 class SimulatedCall(Body, Protocol):
@@ -106,6 +108,7 @@ class CommonTransport(ABC):
         lowercase = {name.lower(): value for name, value in headers.items()}
         member = int(url.removeprefix(URL_PREFIX))
         call = self.new_call(member, HttpRequest(method, path, query, lowercase, body))
+        self.program.processes.adopt(self)
         await self.wait_until_running()
         deadline = trio.current_time() + RESPONSE_TIMEOUT_S
         with ExitStack() as on_failure:
@@ -126,6 +129,11 @@ class CommonTransport(ABC):
         except NoResponseError:
             raise NotConnectedError(f"connection timed out after {limit_s:g} s") from None
 
+    def follow_status(self) -> None:
+        """If the client has stopped, so do its tasks."""
+        if self.cluster_program and not self.is_running:
+            self.cluster_program.stop_tasks(self)
+
     def close(self) -> None:
         """Close the idle connections."""
         self._idle_connections.clear()
@@ -135,9 +143,9 @@ class CommonTransport(ABC):
         with trio.move_on_at(deadline):
             await self.program.wait_until(predicate)
             return
-        is_running = self.is_running
+        was_paused = not self.is_running or trio.current_time() > deadline + CLOCK_STEP_S
         await self.wait_until_running()
-        if is_running or not predicate():
+        if not (was_paused and predicate()):
             raise NoResponseError(f"no response within {RESPONSE_TIMEOUT_S:g} s")
 
     async def wait_until_running(self) -> None:

@@ -15,6 +15,7 @@ import trio
 from trio.testing import MockClock, wait_all_tasks_blocked
 
 from learnetcd.errors import UserError
+from learnetcd.hooks.freezer import Freezer
 from learnetcd.tiny.member import REQUEST_TIMEOUT_SECONDS, TICK_SECONDS
 from learnetcd.tiny.wal import with_checksum
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import is_answer
@@ -29,7 +30,6 @@ from learnetcd.tiny_stepper.simulator.client import (
     serve_request,
 )
 from learnetcd.tiny_stepper.simulator.faults import Faults, Link
-from learnetcd.tiny_stepper.simulator.freezer import Freezer
 from learnetcd.tiny_stepper.simulator.jobs import CommandLine, EtcdctlJob
 from learnetcd.tiny_stepper.simulator.loading.guard import Guard, InterfaceError, LoadError
 from learnetcd.tiny_stepper.simulator.loading.modules import Modules
@@ -293,7 +293,8 @@ class World:
     async def pause(self, name: str) -> None:
         """Freeze a member's process."""
         self.faults = replace(self.faults, paused=self.faults.paused | {name})
-        self._freezers[name] = Freezer(self.machines[name])
+        machine = self.machines[name]
+        self._freezers[name] = Freezer(lambda task: task.context.get(current_machine) is machine)
 
     async def resume(self, name: str) -> None:
         """Let a paused member continue."""

@@ -37,7 +37,7 @@ class SimulatedClient(v3.Client, NamedClient):
             runner.execute(StartClient(name))
 
     def pause(self) -> None:
-        """Stop sending and receiving. Each task that uses the client waits at its next call."""
+        """Stop the tasks that have used the client, and those that they have started."""
         self._execute(PauseClient(self.name))
 
     def resume(self) -> None:
@@ -45,7 +45,7 @@ class SimulatedClient(v3.Client, NamedClient):
         self._execute(ResumeClient(self.name))
 
     def crash(self) -> None:
-        """Stop for good, so that no cleanup arrives. Its calls wait until they are cancelled."""
+        """Stop for good, so that no cleanup arrives. Its tasks wait until they are cancelled."""
         self._execute(CrashClient(self.name))
 
     def _execute(self, decision: ClientDecision) -> None:
@@ -54,6 +54,7 @@ class SimulatedClient(v3.Client, NamedClient):
                 f"{self.name} has crashed. To start it again, call cluster.client({self.name!r})."
             )
         self._runner.execute(decision)
+        self._transport.follow_status()
 
     def __str__(self) -> str:
         return self.name

@@ -82,10 +82,11 @@ class TinyClient(v3.Client):
         """The links between it and the members that are cut."""
         urls = [URL_PREFIX + member.name.removeprefix("S") for member in members]
         latency = arguments.duration_range("latency_ms", latency_ms)
-        super().__init__(urls, TinyTransport(cluster, self, latency))
+        self._transport = TinyTransport(cluster, self, latency)
+        super().__init__(urls, self._transport)
 
     def pause(self) -> None:
-        """Stop sending and receiving. Each task that uses the client waits at its next call."""
+        """Stop the tasks that have used the client, and those that they have started."""
         self._become("paused")
 
     def resume(self) -> None:
@@ -93,7 +94,7 @@ class TinyClient(v3.Client):
         self._become("running")
 
     def crash(self) -> None:
-        """Stop for good, so that no cleanup arrives. Its calls wait until they are cancelled."""
+        """Stop for good, so that no cleanup arrives. Its tasks wait until they are cancelled."""
         self._become("crashed")
 
     def _become(self, status: ClientStatus) -> None:
@@ -102,6 +103,7 @@ class TinyClient(v3.Client):
                 f"{self.name} has crashed. To start it again, call cluster.client({self.name!r})."
             )
         self.status = status
+        self._transport.follow_status()
 
     def __str__(self) -> str:
         return self.name

@@ -4,28 +4,29 @@ The clock goes on, so every deadline that passes meanwhile takes effect when the
 """
 
 from collections import deque
+from collections.abc import Callable
 
 import trio
 from trio._core._run import GLOBAL_RUN_CONTEXT
 from trio.lowlevel import Task
 
-from learnetcd.tiny_stepper.simulator.machine import Machine, current_machine
-
 
 class Freezer(trio.abc.Instrument):
-    """Keeps one machine's tasks out of trio's run queue."""
+    """Keeps some tasks out of trio's run queue."""
 
-    def __init__(self, machine: Machine) -> None:
-        """Freeze a machine, all of whose tasks are waiting."""
-        self._machine = machine
+    def __init__(self, is_frozen: Callable[[Task], bool]) -> None:
+        """Freeze some tasks. One that is running, or is about to, stops at its next `await`."""
+        self._is_frozen = is_frozen
         self._runnable: list[Task] = []
         # trio has no public way to suspend a task, but an instrument sees each one that it queues.
         self._run_queue: deque[Task] = GLOBAL_RUN_CONTEXT.runner.runq
+        for task in list(self._run_queue):
+            self.task_scheduled(task)
         trio.lowlevel.add_instrument(self)
 
     def task_scheduled(self, task: Task) -> None:
-        """Set the task aside, if it is the machine's."""
-        if task.context.get(current_machine) is self._machine:
+        """Set the task aside, if it is frozen and no other freezer has done so."""
+        if self._is_frozen(task) and task in self._run_queue:
             self._run_queue.remove(task)
             self._runnable.append(task)
 
