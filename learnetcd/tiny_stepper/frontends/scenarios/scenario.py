@@ -14,6 +14,7 @@ from typing import TypedDict, Unpack
 
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.simulator.loading.edit import with_edit
+from learnetcd.tiny_stepper.simulator.loading.given_logs import GivenLogs
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.view_model.focus.hidden import Hidden
 from learnetcd.view_model.pictures import RAFT
@@ -35,6 +36,8 @@ class Scenario:
     """Whether it needs whole members, and for what: the v3 API, or the rest of v2."""
     edit: tuple[str, str] | None = None
     """For a naive attempt, which may violate an invariant: some code, and its replacement."""
+    logs: GivenLogs | None = None
+    """What the members' disks have at the start, in a row for each of the `size` members."""
     title: str = ""
     """Only a scene has one."""
     picture: str = RAFT
@@ -44,11 +47,11 @@ class Scenario:
     """What the picture of the cluster leaves out, because the scene is not about it."""
 
     def configure(self, sources: Sources) -> Sources:
-        """The same code, with this scenario's cluster size and limits."""
+        """The same code, with this scenario's cluster size, logs and limits."""
         limits = replace(sources, snapshot_count=self.snapshot_count, max_entries=self.max_entries)
         if self.edit:
             limits = with_edit(limits, *self.edit)
-        return replace(limits, size=self.size, latency_ms=(0, 0), recording=None)
+        return replace(limits, size=self.size, logs=self.logs, latency_ms=(0, 0), recording=None)
 
 
 class Settings(TypedDict, total=False):
@@ -60,6 +63,7 @@ class Settings(TypedDict, total=False):
     v3: bool
     layers: bool
     edit: tuple[str, str]
+    logs: GivenLogs
     picture: str
     member: str
     hides: tuple[Hidden, ...]

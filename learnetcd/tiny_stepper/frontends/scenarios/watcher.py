@@ -62,6 +62,7 @@ class ScenarioWatcher(Watcher):
                 scenario.max_entries,
                 v3=is_v3,
                 layers=scenario.layers,
+                presets={"logs": scenario.logs},
                 edit=scenario.edit,
             )
             self.scenario = scenario

@@ -1,6 +1,11 @@
 """The steps and the facts that several scenes have."""
 
+from collections.abc import Generator
+
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
+from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client
+from learnetcd.tiny_stepper.narration.beats.moment import Command, finishing
+from learnetcd.tiny_stepper.simulator.client import CLIENT, Request
 from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.util.text import join_with_and
 
@@ -29,3 +34,38 @@ def have_one_log(driver: Driver) -> bool:
     """Whether all members have the same entries."""
     first, *others = driver.moment.states.values()
     return all(other.log.entries == first.log.entries for other in others)
+
+
+def win_election(driver: Driver, name: str) -> Script:
+    """Let a member win an election, and stop while its first AppendEntries is in flight."""
+    yield from driver.time_out(name)
+    yield from driver.wait(lambda: driver[name].role == "leader", f"{name} was not elected")
+    yield from driver.sync()
+
+
+def start_write(
+    driver: Driver, name: str, pair: str, client: str = CLIENT
+) -> Generator[Command, None, Request]:
+    """Send a member a write such as `x=1`, and stop when it has passed that on."""
+    key, _, value = pair.partition("=")
+    request = yield from Client(driver, client, at=name).send(Command("put", key=key, value=value))
+    yield from driver.sync()
+    return request
+
+
+def is_acknowledged(driver: Driver, write: Request) -> bool:
+    """Whether a write's client has its OK."""
+    return driver.response(write).state == "ok"
+
+
+def acknowledge(driver: Driver, write: Request) -> Script:
+    """Let a member send its client the OK, while all other messages stay in flight."""
+    problem = f"{write.name} has not acknowledged `{write.label}`"
+    yield from driver.wait(
+        lambda: is_acknowledged(driver, write), problem, finishing(driver.moment)
+    )
+
+
+def terms(driver: Driver, name: str) -> list[int]:
+    """The terms of a member's entries."""
+    return [entry.term for entry in driver[name].log.entries]
