@@ -437,6 +437,8 @@ def _summarize(command: str) -> str:
             return Label("publish ", label, verb="publish")
         case [_, "sync", *_, [float(now)]]:
             return Label("sync", option(f"at {run_time_ms(now) / 1000:.1f} s"), verb="sync")
+        case [str(id_), "PUT", str(key), "", *_] if key == f"/t{id_.partition('.')[2]}":
+            return key_label(key[1:])  # an entry of `GivenLogs`, which only stands for its term
         case [_, str(method), str(key), value, *others] if method.isidentifier():
             return _request_text(method.lower(), key, value, _conditions(others))
         case [_, str(method), *_] if method.isalpha() and method.isupper():

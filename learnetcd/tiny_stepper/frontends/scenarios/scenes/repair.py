@@ -24,6 +24,8 @@ ALWAYS_SAVE = "if self.log.term_at(entry.index) != entry.term:", "if True:"
 ONE_MAJORITY = "Two leaders have each appended an entry there, but only one has a majority."
 LEADER_PREVAILS = "A leader never changes its own entries. It makes each follower's log match."
 KEEP_PROMISES = "A commit is safe only if each follower keeps the entries that it has acknowledged."
+SAVE_TRUNCATES = "Saving an entry removes all later ones, even if the log already had that entry."
+ONLY_CONFIRMED = "The next index is a guess. Only the match index counts toward a commit."
 LOG_MATCHING = "Two logs that have the same term at an index are identical up to that index."
 
 
@@ -58,6 +60,7 @@ def two_truths(driver: Driver) -> Script:
         is_acknowledged(driver, kept),
         not is_acknowledged(driver, lost),
         why=ONE_MAJORITY,
+        about="advance_commit",
         is_key=True,
     )
 
@@ -82,14 +85,18 @@ def old_entry_goes(driver: Driver) -> Script:
     driver.say(
         "S2's next heartbeat carries all that S1 has not confirmed: entries 3 and 4.",
         driver.moment.wire[driver.moment.oldest_message(S2, S1)][0].body.previous_index == 2,
+        about="send_append",
+        labels={S1: "← entries 3 and 4"},
         is_key=True,
     )
     yield from driver.deliver(S2, S1)
+    yield from driver.run(0)
     driver.say(
         "S1 sees term 2, and steps down. Entry 2 matches, so it replaces only x=2.",
         have_one_log(driver),
         not is_acknowledged(driver, lost),
         why=LEADER_PREVAILS,
+        about="handle_append",
         is_key=True,
     )
 
@@ -101,7 +108,9 @@ def late_copy(driver: Driver) -> Script:
     driver.say(
         "The duplicate arrives. S2 stores a=1 again, and discards b=2, which follows it.",
         driver[S2].log.last_index == 2,
+        why=SAVE_TRUNCATES,
         is_key=True,
+        labels={S2: "← the duplicate of a=1"},
     )
     yield from driver.crash(S1)
     driver.say("S1 crashes with the only copy of b=2.")
@@ -111,6 +120,7 @@ def late_copy(driver: Driver) -> Script:
         "S2 wins term 2, and commits its no-op in b=2's place. An acknowledged write is lost.",
         terms(driver, S2) == terms(driver, S3) == [1, 1, 2],
         why=KEEP_PROMISES,
+        about="advance_commit",
         is_key=True,
     )
 
@@ -122,7 +132,9 @@ def late_append(driver: Driver) -> Script:
     driver.say(
         "The duplicate arrives, but conflicts with nothing, so S2 keeps b=2.",
         driver[S2].log.last_index == 3,
+        why=KEEP_PROMISES,
         is_key=True,
+        labels={S2: "← the duplicate of a=1"},
     )
 
 
@@ -135,6 +147,7 @@ def log_backtracking(driver: Driver) -> Script:
     driver.say(
         "S1 wins term 4. It guesses that S2 lacks only its no-op, entry 4.",
         _next_index(driver) == 4,
+        labels={S2: "← previous entry: 3, term 3"},
     )
     yield from driver.deliver(S1, S2)
     driver.say(
@@ -142,12 +155,17 @@ def log_backtracking(driver: Driver) -> Script:
         terms(driver, S2) == [1, 2, 2, 2],
     )
     yield from driver.deliver(S2, S1)
-    driver.say("S1 backs up, and sends the entries after entry 2.", _next_index(driver) == 3)
+    driver.say(
+        "S1 backs up, and sends the entries after entry 2.",
+        _next_index(driver) == 3,
+        labels={S2: "← previous entry: 2, term 3"},
+    )
     yield from driver.deliver(S1, S2)
     yield from driver.deliver(S2, S1)
     driver.say(
         "Entry 2 differs too, so S1 backs up again, and sends the entries after entry 1.",
         _next_index(driver) == 2,
+        labels={S2: "← previous entry: 1, term 1"},
         is_key=True,
     )
     yield from driver.deliver(S1, S2)
@@ -160,7 +178,8 @@ def log_backtracking(driver: Driver) -> Script:
     driver.say(
         "Only this confirmation raises S2's match index, and lets S1 commit.",
         driver[S1].commit_index == 4,
-        is_key=True,
+        why=ONLY_CONFIRMED,
+        about="handle_append_reply",
     )
 
 
@@ -197,6 +216,7 @@ def _deliver_a_duplicate_late(driver: Driver, opening: str) -> Script:
     driver.say(
         "S1 commits both writes, and responds to their clients. Its next messages are lost.",
         driver[S1].commit_index == 3,
+        about="advance_commit",
     )
     yield from driver.deliver(S1, S2)
 

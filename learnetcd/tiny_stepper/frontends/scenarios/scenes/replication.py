@@ -71,10 +71,11 @@ def forwarding(driver: Driver) -> Script:
     driver.say("The followers write x=1 to disk and acknowledge it.", have_one_log(driver))
     yield from driver.deliver(S2, S1)
     driver.say("A majority has x=1, so S1 commits it.", _know_of_commit(driver) == [S1])
-    yield from driver.run(0)
+    yield from _reach_followers(driver)
+    yield from acknowledge(driver, write)
     driver.say(
         "S3 learns of the commit and responds. The client never talked to the leader.",
-        is_acknowledged(driver, write),
+        _know_of_commit(driver) == [S1, S2, S3],
     )
 
 
@@ -103,6 +104,7 @@ def unknown_committed(driver: Driver) -> Script:
     driver.say(
         "Committing the no-op also commits Ann's x=1, although she never got a response.",
         _know_of_commit(driver) == [S2, S3],
+        about="advance_commit",
         is_key=True,
         labels={S1: "never responded to Ann"},
     )
@@ -122,6 +124,7 @@ def unknown_lost(driver: Driver) -> Script:
     driver.say(
         "S2 and S3 hear nothing from S1. They elect S3, whose no-op has the same index.",
         terms(driver, S2) == terms(driver, S3) == [1, 2],
+        about="count_vote",
     )
     yield from driver.wait_for(write)
     driver.say(

@@ -8,6 +8,7 @@ from collections.abc import Generator
 
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
+from learnetcd.tiny_stepper.frontends.scenarios.scenes.repair import LEADER_PREVAILS
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     S1,
     S2,
@@ -33,6 +34,8 @@ FIGURE_8C = GivenLogs(((1, 2, 4), (1, 2), (1, 2), (1,), (1, 3)), 4)
 FIRST_ATTEMPT = "In our first attempt, an entry is committed once a majority has it on disk."
 LAST_TERM = "A voter compares the terms of the last entries. Copying an entry does not renew it."
 OWN_TERM = "A leader counts replicas only for entries from its own term."
+UNCOMMITTED = "Raft may overwrite any entry that is not committed."
+SHUT_OUT = "A majority has x=1 in a log that ends in term 3, and rejects any candidate without it."
 WITH_EARLIER = "A log that has an entry also has all that precede it, so they commit together."
 
 
@@ -69,6 +72,7 @@ def fig8(driver: Driver) -> Script:
         "A majority has x=1, so S1 commits it, and responds to its client.",
         driver[S1].commit_index == 2,
         why=FIRST_ATTEMPT,
+        about="advance_commit",
         is_key=True,
     )
     yield from _let_rival_win(driver)
@@ -76,6 +80,7 @@ def fig8(driver: Driver) -> Script:
     driver.say(
         "S2 replaces x=1 with S3's entry. An acknowledged write is lost.",
         terms(driver, S2) == [1, 2, 4],
+        why=LEADER_PREVAILS,
         is_key=True,
     )
 
@@ -90,7 +95,7 @@ def fig8_on(driver: Driver) -> Script:
         "S2 replaces x=1 with S3's entry. No promise is broken, because S1 never responded.",
         terms(driver, S2) == [1, 2, 4],
         not is_acknowledged(driver, write),
-        is_key=True,
+        why=UNCOMMITTED,
     )
 
 
@@ -106,6 +111,7 @@ def fig8_own_entry(driver: Driver) -> Script:
         "A majority has the no-op, so S1 commits it, and x=1 with it.",
         driver[S1].commit_index == 3,
         why=WITH_EARLIER,
+        about="advance_commit",
         is_key=True,
     )
     yield from _let_rejoin(driver, S3, instead_of=S1)
@@ -115,7 +121,8 @@ def fig8_own_entry(driver: Driver) -> Script:
         "S2 rejects S3, whose log ends in term 2, because its own ends in term 3.",
         driver[S2].term == 4,
         not driver[S2].voted_for,
-        is_key=True,
+        why=LAST_TERM,
+        about="handle_vote_request",
     )
     yield Command("heal")
     yield from elect(driver, S2)
@@ -123,6 +130,7 @@ def fig8_own_entry(driver: Driver) -> Script:
         "The network heals, and S2 wins. Like every future leader, it has x=1.",
         have_one_log(driver),
         terms(driver, S3) == [1, 1, 3, 5],
+        why=SHUT_OUT,
     )
 
 
@@ -136,11 +144,13 @@ def figure_8c(driver: Driver) -> Script:
         leads(driver, S5, term=5),
         not driver[S1].voted_for,
         why=LAST_TERM,
+        about="handle_vote_request",
     )
     yield from driver.run(0)
     driver.say(
         "S5 overwrites the entries from terms 2 and 4, which were never committed.",
         have_one_log(driver),
+        why=LEADER_PREVAILS,
         is_key=True,
     )
 
@@ -177,6 +187,7 @@ def _begin_term_3(driver: Driver, question: str) -> Generator[Command, None, Req
         "A majority has x=1, but S1 does not commit it: it is from term 1.",
         driver[S1].commit_index == 1,
         why=OWN_TERM,
+        about="advance_commit",
         is_key=True,
     )
     return write
@@ -193,5 +204,5 @@ def _let_rival_win(driver: Driver) -> Script:
         "S3 wins term 4, because its log ends in term 2, and S2's in term 1.",
         leads(driver, S3, term=4),
         why=LAST_TERM,
-        is_key=True,
+        about="handle_vote_request",
     )
