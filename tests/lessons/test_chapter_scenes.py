@@ -29,7 +29,8 @@ SHOWN = {
     run_name(chapter, part.scene): chapter.scene(part.scene)
     for chapter in chapters()
     for part in lesson.parse(chapter.full_text())
-    if isinstance(part, lesson.ScenePart) and part.scene not in INCIDENTS  # these have no beats
+    if isinstance(part, lesson.ScenePart) and not chapter.tiny_scene(part.scene)
+    if part.scene not in INCIDENTS  # these have no beats
 }
 """By their names in `tests.samples.shipped.RUNS`."""
 

@@ -10,7 +10,6 @@ from types import SimpleNamespace
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.stepping.session.session import Session
 from learnetcd_lessons.checks.exercise import Right
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.checks.verdict import ExerciseResult
@@ -68,14 +67,15 @@ def test_next_to_a_lessons_folder_the_error_names_it(lesson_folder, monkeypatch,
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
 def test_a_chapter_opens_on_its_own_first_scene(chapter: Chapter, monkeypatch: pytest.MonkeyPatch):
-    opened: list[Session] = []
+    opened: list[str] = []
     terminal = SimpleNamespace(isatty=lambda: True)
     monkeypatch.setattr(reading, "sys", SimpleNamespace(**dict.fromkeys(STREAMS, terminal)))
     monkeypatch.setattr(
-        "learnetcd_tui.main.run_on_screen", lambda *sessions, **_: opened.extend(sessions)
+        "learnetcd_tui.main.run_on_screen",
+        lambda session, scene, **_: opened.append(scene.name if scene else session.view().scene),
     )
     main(["lesson", str(chapter.number)])
-    assert [session.view().scene for session in opened] == [chapter.referenced_scenes()[0]]
+    assert opened == [chapter.referenced_scenes()[0]]
 
 
 def test_start_writes_each_exercise_file_and_keeps_existing_ones(

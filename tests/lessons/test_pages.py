@@ -13,14 +13,20 @@ from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.pages import guide
+from learnetcd_lessons.terminal.sections import open_section
 from learnetcd_tui.app.application import Application
 from learnetcd_tui.canvas import code_lines
-from learnetcd_tui.guide import Guide, GuidePage
+from learnetcd_tui.guide import Guide, GuidePage, PageRun
 from learnetcd_tui.lesson_page import build_parser, to_markdown
 from tests.tui.terminal_user import screen_after, use
 
 VOTES = chapter_by_number(3)
 SIZES = [(80, 24), (120, 40)]
+
+
+def lesson_app(run: PageRun, guide: Guide) -> Application:
+    session, scene = (run, None) if isinstance(run, Session) else (Session.open(), run)
+    return Application(Controller(session), guide=guide, scene=scene, animates=False)
 
 
 def app_at_page(title: str, here: Path | None = None, text: str = "") -> Application:
@@ -31,17 +37,17 @@ def app_at_page(title: str, here: Path | None = None, text: str = "") -> Applica
         for index, page in enumerate(pages)
         if re.match(title, page.title) and text in page.text
     )
-    opens = pages[index].open_session
-    session = Session.open() if opens is None else opens()
-    return Application(Controller(session), guide=Guide(pages, index), animates=False)
+    opens = pages[index].open_run
+    run = Session.open() if opens is None else opens()
+    return lesson_app(run, Guide(pages, index))
 
 
 @pytest.mark.parametrize("chapter", chapters(), ids=lambda chapter: chapter.slug)
 def test_every_page_of_every_chapter_opens(chapter):
     for page in guide(chapter, None).pages:
         assert page.text
-        if page.open_session is not None:
-            page.open_session()
+        if page.open_run is not None:
+            page.open_run()
 
 
 def app_with(*pages: GuidePage) -> Application:
@@ -117,15 +123,46 @@ def test_a_verdict_stays_in_sight_and_scrolls_if_it_is_long(verdict: str):
 
 
 def test_a_scene_page_opens_at_the_start_of_its_run():
-    app = app_at_page("", text=VOTES.scene("yes-to-everybody").claim)
-    session = app.guide.page.open_session()
-    app.controller.set_session(session)
-    screen_after(app, "end")
-    assert app.controller.session.view().violated == (
-        "steady vote",
-        "one vote a term",
-        "election safety",
-    )
+    scene = VOTES.tiny_scene("first-leader")
+    app = app_at_page("", text=scene.summary)
+
+    async def scenario(user):
+        captions = [one.written.caption for one in app.guest.player.run.moments if one.written]
+        assert f"{scene.title} (on our etcd)" in user.screen
+        for caption in captions[:4]:
+            assert app.state.view.beat.caption == caption
+            assert app.is_page_visible
+            await user.type("right")
+        await user.type("K")
+        assert app.state.view.beat.kind == "crash"
+        await user.type("z", "/", "escape", "P", "enter")
+        assert app.guest.player.run.moment.requests
+
+    use(app, scenario, (140, 45))
+
+
+def test_a_scene_folds_an_unwritten_method_and_an_exercise_has_the_full_edition():
+    _, opened = open_section(VOTES, "", None)
+    scene = VOTES.tiny_scene("first-leader")
+    pages = [page for page in opened.pages if scene.summary in page.text]
+    pages += [page for page in opened.pages if page.title.startswith("Cause a split vote")]
+    app = lesson_app(pages[0].open_run(), Guide(pages, folds=opened.folds))
+
+    async def scenario(user):
+        await user.type("right", "right", "??")
+        assert "This method is folded" in user.screen
+        assert "up_to_date" not in user.screen
+        await user.type("enter")
+        assert "up_to_date" in user.screen
+        await user.type("escape")
+        await read_page(user)
+        assert app.guest is None
+        await user.type("1", "T", "2", "T", "3", "T")
+        assert "with 3 commands." in user.screen
+        await user.type("pageup")
+        assert scene.title in user.screen
+
+    use(app, scenario, (140, 45))
 
 
 def test_a_prediction_is_asked_before_the_run_and_written_to_the_sheet(lesson_folder: Path):
@@ -148,7 +185,7 @@ def test_a_wrong_answer_of_a_quiz_opens_the_run_that_refutes_it():
     options = enumerate(shuffled_options(quiz))
     index, wrong = next((index, option) for index, option in options if isinstance(option, Wrong))
     assert "Incorrect." in screen_after(app, "a", "abcde"[index], "enter")
-    assert app.controller.session.view().scene == wrong.refuted_by
+    assert app.scene.name == wrong.refuted_by
     assert "Answer again" in app.guide.verdict
 
 

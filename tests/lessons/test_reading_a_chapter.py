@@ -25,11 +25,11 @@ from tests.tui.terminal_user import screen_after, use
 
 def app_with_pages():
     chapter = chapter_by_number(3)
-    first, second = (chapter.scene(name) for name in chapter.referenced_scenes()[:2])
+    first, second = map(chapter.scene, ("yes-to-everybody", "first-leader"))
     pages = [
-        GuidePage("One", "A scene.", open_session=lambda: played(first)),
+        GuidePage("One", "A scene.", open_run=lambda: played(first)),
         GuidePage("One", "More about it."),
-        GuidePage("Two", "Another scene.", open_session=lambda: played(second)),
+        GuidePage("Two", "Another scene.", open_run=lambda: played(second)),
         GuidePage("Three", "Only text.", is_text_only=True),
     ]
     return Application(Controller(played(first)), guide=Guide(pages), animates=False)

@@ -41,6 +41,8 @@ def test_each_stored_question_has_its_answer_and_each_scene_its_steps(chapter):
         match part:
             case lesson.QuizPart(name):
                 assert ANSWER in outputs[f'lesson.quiz("{name}")']
+            case lesson.ScenePart(name) if chapter.tiny_scene(name):
+                assert STEPS in outputs[f'lesson.play("{name}")']
             case lesson.ScenePart(name):
                 is_incident = bool(chapter.scene(name).incident)
                 assert (STEPS in outputs[f'lesson.scene("{name}")']) != is_incident

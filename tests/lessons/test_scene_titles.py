@@ -6,7 +6,9 @@ from learnetcd_lessons.terminal.pages import open_scene_session
 
 
 def test_every_scene_of_the_course_has_a_title():
-    scenes = [chapter.scene(name) for chapter in chapters() for name in chapter.referenced_scenes()]
+    scenes = [
+        chapter.shown_scene(name) for chapter in chapters() for name in chapter.referenced_scenes()
+    ]
     assert [scene.name for scene in scenes if not scene.title] == []
 
 

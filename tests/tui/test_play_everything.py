@@ -13,6 +13,7 @@ from learnetcd_lessons.terminal import pages
 from learnetcd_tui.app.application import Application
 from learnetcd_tui.painters.timing import duration_s
 from tests.lectures.helpers import lecture_app, start_presentation
+from tests.lessons.test_pages import lesson_app
 from tests.samples.shipped import drawn_runs
 from tests.suite.tiers import IS_LONG
 from tests.tui.terminal_user import use
@@ -28,17 +29,20 @@ def press(app: Application, key: str) -> None:
     assert not app.controller.was_rejected, app.controller.notice
     if app.state.elapsed_s is not None:
         for part in (0.5, 0.51):
-            app.player.tick(part * duration_s(app.state.view.beat))
-            app.main_screen.show_picture(app.player.animated_state(app.state))
+            app.shown_player.tick(part * duration_s(app.state.view.beat))
+            app.main_screen.show_picture(app.shown_player.animated_state(app.state))
 
 
 def play_to_the_end(app: Application) -> None:
     """Step through the recorded beats, and look at the reason and the code of the last one."""
-    view = app.player.stage.view()
+    if app.scene and app.guest is None:  # it is played once it is seen
+        app.guide.shows_run = True
+        app.redraw()
+    view = app.shown_player.run.view() if app.guest else app.player.stage.view()
     while not view.at_end:
         press(app, "right")
-        assert app.controller.notice == ""
-        last, view = view.beat.last, app.player.stage.view()
+        assert app.shown_player.notice == ""
+        last, view = view.beat.last, app.shown_player.run.view()
         assert view.beat.last > last
     for _ in range(3):
         press(app, "question_mark")
@@ -61,12 +65,11 @@ def test_runs_with_every_picture_and_element_play_to_their_ends():
 def test_every_page_of_a_chapter_and_every_answer_plays_to_its_end(number: int):
     chapter = chapter_by_number(number)
     guide = pages.guide(chapter, None)
-    opening = pages.played(chapter.scene(chapter.referenced_scenes()[0]))
-    app = Application(Controller(opening), guide=guide, animates=False)
+    app = lesson_app(pages.WorkSaver(chapter, None).open_first_scene(), guide)
 
     async def answer(user) -> None:
         """Each option of a quiz may open a run. All options of a prediction open the same one."""
-        is_prediction = guide.page.open_session is not None
+        is_prediction = guide.page.open_run is not None
         for letter in "A" if is_prediction else ascii_uppercase:
             if f"\n  {letter}  " in guide.page.text:
                 await user.type("a", letter, "enter")
@@ -84,7 +87,7 @@ def test_every_page_of_a_chapter_and_every_answer_plays_to_its_end(number: int):
             assert guide.position == index
             if page.check_answer:
                 await answer(user)
-            elif page.open_session:
+            elif page.open_run:
                 play_to_the_end(app)
 
     use(app, read, LARGE)

@@ -1,26 +1,40 @@
 """The guide: a lesson's pages, shown next to the cluster. A page may open its own cluster.
 
-    guide = Guide([GuidePage("When votes split", "All three ...", open_session=open_split)])
-    Application(Controller(guide.page.open_session()), guide=guide)
+    guide = Guide([GuidePage("When votes split", "All three ...", open_run=open_split)])
+    Application(Controller(guide.page.open_run()), guide=guide)
 
 A page may check the run after each action (`check_run`: has the goal been reached?) and may ask a
 multiple-choice question (`check_answer`). The lessons supply the pages and the correct answers; the
-TUI knows neither.
+TUI knows neither. A page's run is a session of the full edition, or a scene of the tiny one.
 """
 
 import re
 from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING, NamedTuple
 
 from learnetcd.stepping.session.session import Session
 from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.views.controller.keys import Key
+
+if TYPE_CHECKING:
+    from learnetcd.tiny_stepper.runs.run import TinyRun
 
 OPTION = re.compile(r"^  ([A-Z])  ", re.MULTILINE)
 """Matches the start of an answer option."""
 
 NO_QUESTION = "This page has no question."
 
-AnswerResult = tuple[str, Session | None]
+
+class TinyScene(NamedTuple):
+    """A scene of the tiny edition. Playing it takes a second, so that waits until it is seen."""
+
+    name: str
+    play: Callable[[], TinyRun]
+
+
+PageRun = Session | TinyScene
+
+AnswerResult = tuple[str, PageRun | None]
 """The verdict on an answer, and the run that shows why, if there is one."""
 
 NEXT_PAGE = Key(
@@ -58,7 +72,7 @@ class GuidePage:
     title: str
     text: str
     """Markdown, in which a line such as `  A  S1 leads` is an answer option."""
-    open_session: Callable[[], Session] | None = None
+    open_run: Callable[[], PageRun] | None = None
     """Opens this page's cluster; if None, the previous cluster remains."""
     check_run: Callable[[Session], str] = lambda session: ""
     """Called after each action; returns a verdict on the run so far."""
@@ -78,7 +92,7 @@ class Lesson:
     title: str
     summary: str
     """What a learner can do afterwards."""
-    open: Callable[[], tuple[Session, Guide]]
+    open: Callable[[], tuple[PageRun, Guide]]
     """Its first cluster and its pages."""
     part: str = ""
     """The heading under which the menu lists it."""
@@ -125,11 +139,11 @@ class Guide:
     def answer_keys(self) -> list[str]:
         """The letters that answer the page's question. After a prediction, they are keys again."""
         page = self.page
-        if page.check_answer is None or (page.open_session and self.verdict):
+        if page.check_answer is None or (page.open_run and self.verdict):
             return []
         return OPTION.findall(page.text)
 
-    def turn_page(self, by: int) -> Session | None:
+    def turn_page(self, by: int) -> PageRun | None:
         """Turn the page; returns the cluster that the new page opens, if any."""
         position = max(0, min(self.position + by, len(self.pages) - 1))
         if position == self.position:
@@ -138,27 +152,27 @@ class Guide:
         self.position = position
         self.verdict = ""
         self.shows_run = not self.page.is_text_only
-        opener = self.page.open_session
-        if by < 0 and self.shows_run and (left.open_session or left.is_text_only):
+        opener = self.page.open_run
+        if by < 0 and self.shows_run and (left.open_run or left.is_text_only):
             opener = self.latest_opener  # a later page may have replaced this one's cluster
         return opener() if opener else None
 
     @property
-    def latest_opener(self) -> Callable[[], Session] | None:
+    def latest_opener(self) -> Callable[[], PageRun] | None:
         """Opens the cluster of the open page, or else of the nearest page before it."""
         pages = reversed(self.pages[: self.position + 1])
-        return next((page.open_session for page in pages if page.open_session), None)
+        return next((page.open_run for page in pages if page.open_run), None)
 
     def check_run(self, session: Session) -> None:
         """Check the run after an action."""
         if verdict := self.page.check_run(session):
             self.verdict = verdict
 
-    def answer(self, text: str) -> Session | None:
+    def answer(self, text: str) -> PageRun | None:
         """Check an answer, and return the run that demonstrates it, if there is one."""
         if self.page.check_answer is None:
             self.verdict = NO_QUESTION
             return None
-        self.verdict, session = self.page.check_answer(text)
-        self.shows_run |= session is not None
-        return session
+        self.verdict, run = self.page.check_answer(text)
+        self.shows_run |= run is not None
+        return run

@@ -3,6 +3,8 @@
 import argparse
 import sys
 
+from learnetcd.stepping.session.session import Session
+from learnetcd.util.debuggers import refusing_breakpoints
 from learnetcd_lessons.assignments.student_check import describe_assignment
 from learnetcd_lessons.content import unnumbered
 from learnetcd_lessons.content.chapter import Chapter, all_ids, chapter_by_number
@@ -61,8 +63,12 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
         return 0
     from learnetcd_tui.main import run_on_screen  # the TUI takes a while to import
 
-    session, guide = sections.open_section(chapter, heading, lessons_dir)
-    return run_on_screen(session, light=args.light, guide=guide, search=menu.search)
+    run, guide = sections.open_section(chapter, heading, lessons_dir)
+    session, scene = (run, None) if isinstance(run, Session) else (Session.open(), run)
+    with refusing_breakpoints("lesson check"):  # scenes run the learner's code
+        return run_on_screen(
+            session, light=args.light, guide=guide, scene=scene, search=menu.search
+        )
 
 
 def _ids_on(page: Chapter | unnumbered.UnnumberedPage) -> list[str]:

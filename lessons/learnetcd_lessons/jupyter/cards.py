@@ -10,19 +10,18 @@ This module requires ipywidgets, from the `lab` extra.
 
 from collections.abc import Callable
 from string import ascii_uppercase
-from typing import Any
+from typing import Any, cast
 
 import ipywidgets as widgets  # type: ignore[import-untyped]
 import traitlets
 
 from learnetcd.views.figures.svg import Markup, element
 from learnetcd.views.widgets.base import Widget
-from learnetcd.views.widgets.player_widget import Player
 from learnetcd.views.widgets.scripts import module
-from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.still import HasStill, sentence
 from learnetcd.views.widgets.styles import stage_style_sheet
 from learnetcd_lessons.jupyter.cell_output import FailureOutput
+from learnetcd_lessons.jupyter.pictures import show_cluster
 
 
 class Buttons(Widget):
@@ -66,7 +65,7 @@ class QuestionCard(HasStill, widgets.VBox):  # type: ignore[misc]  # ipywidgets 
         old_clusters = self.children[1:]
         self.buttons.reply = {"letter": letter, "text": repr(reply), "tone": self._tone(letter)}
         run = reply.run if isinstance(reply, FailureOutput) else None
-        clusters = [] if run is None else [Player.of(StageBridge.for_session(run))]
+        clusters = [] if run is None else [cast(Widget, show_cluster(run))]
         self.children = (self.buttons, *clusters)
         for cluster in old_clusters:
             cluster.close()

@@ -3,7 +3,6 @@
 import html
 from dataclasses import dataclass, field
 
-from learnetcd.stepping.session.session import Session
 from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd.views.widgets.cell_film import CellFilm
 from learnetcd.views.widgets.stage_page import render_page
@@ -12,6 +11,7 @@ from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.markup import VERBATIM, feedback_html, hints_html
 from learnetcd_lessons.jupyter.pictures import show_cluster
 from learnetcd_lessons.terminal import messages
+from learnetcd_tui.guide import PageRun
 
 WINDOW_STYLE = "display: flex; flex-direction: column; min-height: min(760px, 100vh - 130px)"
 """The text and the page share what Jupyter's bars leave of the window, so Next stays in view."""
@@ -56,7 +56,7 @@ class CellOutput:
 class FailureOutput(CellOutput):
     """The result of a failed exercise, with the run in which the code went wrong."""
 
-    run: Session | None = None
+    run: PageRun | None = None
     contrast: dict[str, str] | None = None
     """How the learner's result differs from the reference: `Divergence.contrast`."""
 

@@ -94,6 +94,8 @@ def part_markdown(chapter: Chapter, part: lesson.Part) -> str:
             return text
         case lesson.TerminalPart(_, text):
             return f"```\n{text}\n```"
+        case lesson.ScenePart(name) if scene := chapter.tiny_scene(name):
+            return f"{scene.title}\n\n{scene.summary}"
         case lesson.ScenePart(name):
             header = parse_header(chapter.scene_text(name))
             return f"{header.get('title', '')}\n\n{header['claim']}"

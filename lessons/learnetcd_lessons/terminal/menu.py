@@ -7,7 +7,6 @@ passes it the import paths of `lessons` and `search`.
 from functools import partial
 from pathlib import Path
 
-from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.scene_file import parse
 from learnetcd.util.edits import use_original
 from learnetcd_lessons.checks.exercise import BreakIt, MakeIt, Predict
@@ -18,7 +17,7 @@ from learnetcd_lessons.content.unnumbered import HOUR, PAGES, V2, UnnumberedPage
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.search.entries import course_index
 from learnetcd_lessons.terminal.sections import find_section, open_section
-from learnetcd_tui.guide import Guide, Lesson, SearchResult
+from learnetcd_tui.guide import Guide, Lesson, PageRun, SearchResult
 
 EXCERPT_CHARS = 90
 MAX_RESULTS = 20
@@ -42,7 +41,7 @@ def _menu_entry(number: str, page: Chapter | UnnumberedPage, part: str) -> Lesso
     return Lesson(number, page.title, page.summary, partial(open_chapter, page), part)
 
 
-def open_chapter(chapter: Chapter | UnnumberedPage, heading: str = "") -> tuple[Session, Guide]:
+def open_chapter(chapter: Chapter | UnnumberedPage, heading: str = "") -> tuple[PageRun, Guide]:
     """Return the cluster and the pages of a chapter, or of an unnumbered page.
 
     Answers are saved in the learner's folder, if there is one.

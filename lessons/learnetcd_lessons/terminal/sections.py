@@ -7,14 +7,13 @@ from itertools import dropwhile, takewhile
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.unnumbered import ERRORS, HOUR, V2, UnnumberedPage
 from learnetcd_lessons.grading.folds import unwritten_methods
 from learnetcd_lessons.search.entries import plain, split_sections
-from learnetcd_lessons.terminal.pages import guide, played, unnumbered_guide
-from learnetcd_tui.guide import Guide, GuidePage
+from learnetcd_lessons.terminal.pages import WorkSaver, guide, played, unnumbered_guide
+from learnetcd_tui.guide import Guide, GuidePage, PageRun
 
 OPENING_SCENES = {HOUR: "web-created", V2: "ttl"}
 DEFAULT_SCENE = "one-write"
@@ -75,20 +74,22 @@ def section_text(chapter_text: str, heading: str) -> str:
 
 def open_section(
     chapter: Chapter | UnnumberedPage, heading: str, lessons_dir: Path | None
-) -> tuple[Session, Guide]:
+) -> tuple[PageRun, Guide]:
     """Return a chapter's pages, open at a heading, and the cluster that belongs next to them."""
     folds: Callable[[], Mapping[str, str]] = dict
+    open_first: Callable[[], PageRun]
     if isinstance(chapter, Chapter):
         folds = partial(unwritten_methods, chapter, lessons_dir)
         pages = guide(chapter, lessons_dir).pages
-        scene = chapter.scene(chapter.referenced_scenes()[0])
+        open_first = WorkSaver(chapter, lessons_dir).open_first_scene
     else:
         pages = unnumbered_guide(chapter, lessons_dir).pages
         name = OPENING_SCENES.get(chapter, DEFAULT_SCENE)
         scene = chapter.subfolder().scene(name) if chapter.owner else load_scene(name)
+        open_first = partial(played, scene)
     opened = Guide(pages, find_page(pages, headings(chapter), heading), folds)
-    open_session = opened.latest_opener or partial(played, scene)
-    return open_session(), opened
+    open_run = opened.latest_opener or open_first
+    return open_run(), opened
 
 
 def find_page(pages: Sequence[GuidePage], all_headings: list[str], heading: str) -> int:

@@ -11,6 +11,7 @@ from learnetcd.stepping.code_view.replay import code_of_event
 from learnetcd.stepping.session.opening import new_cluster
 from learnetcd.stepping.session.session import Session
 from learnetcd.stepping.simulator.defaults import default_setup
+from learnetcd.stepping.simulator.language.library import scene_names
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.tiny_code import counterparts
 from learnetcd.tiny import raft, store
@@ -140,7 +141,9 @@ def test_a_method_whose_rule_is_off_is_not_shown_even_if_it_agrees():
 
 def test_four_in_five_steps_of_the_first_chapters_are_repeated():
     chapters = map(chapter_by_number, range(1, 9))
-    scenes = {name: each.scene(name) for each in chapters for name in each.referenced_scenes()}
+    named = [(each, name) for each in chapters for name in each.referenced_scenes()]
+    old = [(each, name) for each, name in named if name in (*each.scene_names(), *scene_names())]
+    scenes = {name: each.scene(name) for each, name in old}
     pages = [page for scene in scenes.values() for page in pages_of(Stage(played(scene)))]
     assert sum(bool(page.method) for page in pages) >= 0.8 * len(pages)
     assert all(page.method or page.note for page in pages)

@@ -62,7 +62,7 @@ class Pane:
         """Whether the pane is on the screen without being open."""
         app = self._app
         hides_answers = app.state and (app.state.hides_future or app.state.view.beat.verdicts)
-        is_tall = app.player.shows_boxes and app.size.height >= CODE_BELOW_HEIGHT
+        is_tall = app.shown_player.shows_boxes and app.size.height >= CODE_BELOW_HEIGHT
         has_room = is_tall or app.size.width >= WIDE_WIDTH
         is_wanted = self._state.closed_up_to < min(app.size.width, WIDE_WIDTH)
         return is_wanted and has_room and not (hides_answers or self._state.is_open)
@@ -119,7 +119,7 @@ class Pane:
     @property
     def next_explanation(self) -> str:
         """The tab that `?` opens: Why, then Code, and then none, or a request's stages again."""
-        if self._app.player.shows_boxes:
+        if self._app.shown_player.shows_boxes:
             return "why" if self.tab == "code" or self.fills_room else "code"
         if self.tab == "code" and self._state.follows_why:
             return ""
@@ -127,7 +127,7 @@ class Pane:
 
     def cycle_explanation(self) -> None:
         """Pause, and open the next explanation, or close the pane after the last."""
-        player = self._app.player
+        player = self._app.shown_player
         player.pause()
         if self.fills_room and not player.shows_boxes:
             result = "to enlarge" if self.widget.is_paired else "for"
@@ -160,9 +160,9 @@ class Pane:
         elif self._state.is_open and (self.has_focus or app.main_screen.is_picture_covered):
             self.widget.scroll_content(by * SCROLL_ROWS)
         else:
-            app.player.select_neighbor(by)
+            app.shown_player.select_neighbor(by)
 
     def _select_stage(self, by: int) -> None:
         if stage := self.widget.move_highlight(by):
-            self._app.player.select(stage)
+            self._app.shown_player.select(stage)
         self.widget.focus_content()

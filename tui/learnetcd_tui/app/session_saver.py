@@ -68,6 +68,7 @@ class SessionSaver(Saver):
         session = self.app.controller.session.full()
         if own := session.unsaved_branches():
             self.app.guide.shows_run = True
+            self.app.show_scene(None)
             if session.view().branch not in own:
                 self.app.player.pause()
                 session.switch(own[-1])

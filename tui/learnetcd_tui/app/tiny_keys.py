@@ -46,6 +46,8 @@ class TinyKey(NamedTuple):
     handler: Callable[[TinyApplication], None]
     needs_folder: bool = False
     """Whether it exists only if the application has a `folder` and a `search`."""
+    needs_terminal: bool = False
+    """Whether it leaves the run, or saves it, which a guest in another application cannot."""
 
 
 def _start_again(app: TinyApplication) -> None:
@@ -176,13 +178,14 @@ TINY_KEYS = (
             _show_difference, needs_folder=True),
     TinyKey(Key("Y", "Y", "failing_run", "ask", "show the run that your edit breaks, or your own"),
             _switch_run, needs_folder=True),
-    TinyKey(SWITCH, _open_full_edition),
-    TinyKey(Key("tour", "tour", "tour", HIDDEN, "take the tour, from the first step"), _start_tour),
-    TinyKey(SCENARIOS, _choose_scenario),
+    TinyKey(SWITCH, _open_full_edition, needs_terminal=True),
+    TinyKey(Key("tour", "tour", "tour", HIDDEN, "take the tour, from the first step"), _start_tour,
+            needs_terminal=True),
+    TinyKey(SCENARIOS, _choose_scenario, needs_terminal=True),
     TinyKey(OUTPUT, _show_output),
     # These mean the same as in the full edition, whose table has their words.
     TinyKey(KEYS_BY_NAME["dollar_sign"], _ask_for_command),
-    TinyKey(KEYS_BY_NAME["w"], _ask_for_file),
+    TinyKey(KEYS_BY_NAME["w"], _ask_for_file, needs_terminal=True),
     TinyKey(KEYS_BY_NAME["exclamation_mark"], _show_safety),
     TinyKey(KEYS_BY_NAME["g"], _show_glossary),
     TinyKey(KEYS_BY_NAME["h"], partial(_show_bytes, tab="clients")),

@@ -63,8 +63,10 @@ class StageState:
 
     hides_future: bool = False
     """In a lesson or a lecture, and at a question, nothing may reveal how the run continues."""
+    keeps_title: bool = False
+    """The title stays even so, because it says whose code runs."""
     hides_answers: bool = False
-    """Nor may a panel add to the caption there. A lecture vets only its title and its timeline."""
+    """There, no panel may add to the caption. A lecture vets only its title and its timeline."""
     marks: tuple[str, ...] = ()
     """For the title, besides the frame's own: `real members`, a watched value."""
     subtitle: str = ""

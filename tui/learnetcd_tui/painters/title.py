@@ -137,7 +137,8 @@ def _draw_name(state: StageState, width: int) -> Line:
     if violation := state.captioned_frame.violation:
         target = Target("press", name="exclamation_mark")
         return Line(clip_text(f" ✗ {violation} ", width), "bad", target)
-    name = "learnetcd" if state.hides_future else state.view.title  # a title may be the answer
+    may_be_answer = state.hides_future and not state.keeps_title
+    name = "learnetcd" if may_be_answer else state.view.title
     return Line(clip_text(name, width), "strong")
 
 
