@@ -12,6 +12,7 @@ Start with `model/beat.py`.
     code/    records which lines ran in a step
     facts/   derives facts from frames, such as how many votes a candidate has
     focus/   chooses what a picture shows beside its caption
+    store/   draws a store, and what its clients believe
     layout/  arranges things in the same way for all painters
 
 Modules, in reading order: `wording` (the captions), `common_reasons` (Why), `clause_sentences` (the

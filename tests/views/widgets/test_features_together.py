@@ -24,7 +24,8 @@ from learnetcd.stepping.simulator.language import library
 from learnetcd.stepping.simulator.recording import Recording
 from learnetcd.stepping.simulator.share import read_code
 from learnetcd.stepping.stage import Stage
-from learnetcd.stepping.stage.pictures.keys.versions import key_text, value_text
+from learnetcd.stepping.stage.pictures.keys.versions import value_text
+from learnetcd.view_model.store.versions import key_text
 from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played

@@ -1,18 +1,27 @@
-"""The picture Data for a run: which store and which clients `frames.v3_board` draws."""
+"""The picture Data for a run: which store and which clients it shows.
 
-from bisect import bisect_left
+A scene shows what its clients believe (`beliefs`). Any other run may be of wrong code, so it shows
+the latest requests and responses, and where each watcher really is (`frames.v3_board`).
+"""
+
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_board import draw_store
 from learnetcd.tiny_stepper.drawing.frames.v3_clients import Cursor, Exchange, Replica
-from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace, version_of
-from learnetcd.tiny_stepper.drawing.frames.v3_labels import expired_in
+from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import version_of
+from learnetcd.tiny_stepper.narration.beats.beliefs import draw_beliefs
 from learnetcd.tiny_stepper.narration.beats.moment import Moment
+from learnetcd.tiny_stepper.narration.beats.stores import (
+    before_compaction,
+    furthest,
+    is_cut_off,
+    lease_times_ms,
+)
 from learnetcd.tiny_stepper.narration.captions.output import last_lines, output_since
+from learnetcd.tiny_stepper.narration.captions.v3 import RULES
 from learnetcd.tiny_stepper.simulator.client import CLIENT, Request
-from learnetcd.tiny_stepper.simulator.state import State
 from learnetcd.tiny_stepper.simulator.v3_client import PROGRESS_AFTER_MS
 from learnetcd.view_model.facts.boards import build_board
 from learnetcd.view_model.focus.boards import with_boards
@@ -30,6 +39,8 @@ ASIDES = {
     "kube-apiserver uses linearizable reads, which are etcd's default.",
 }
 """The line below a response's caption, by its topic."""
+STORE_RULES = {request.__name__.lower(): rule for request, rule in RULES.items()}
+"""The reason for a scene's caption about one of the store's methods, in place of Raft's."""
 INVITATION = "Press $ to type an etcdctl command, such as: put x 1"
 ONLY_V3 = "This is the v3 store. It shares no keys with the v2 store."
 NO_WILDCARDS = "To etcd, * is just a character. For many keys, leave it out and add --prefix."
@@ -49,15 +60,18 @@ def with_data(
     earlier = moments[: beat.first] or moments
     before = _draw(earlier, member, earlier[-1], shows_lag)
     beat = with_boards(beat, before, _draw(moments, member, earlier[-1], shows_lag))
+    written = moments[-1].written
+    if beat.written_caption and written and not written.why and written.about in STORE_RULES:
+        beat = replace(beat, why=STORE_RULES[written.about], citation="")
     aside = ASIDES.get(beat.topic, "") if beat.kind == "response" else ""
     if any(map(_has_wildcard, moments[-1].requests[len(earlier[-1].requests) :])):
         aside = NO_WILDCARDS
     for request in moments[-1].requests[len(earlier[-1].requests) :]:
         aside = _note_on(request, moments[-1]) or aside
-    if beat.kind == "elected" and _left_ms(moments):
+    if beat.kind == "elected" and lease_times_ms(moments[-1]):
         aside = NEW_LEADER
     watches = filter(_is_watching, moments[-1].requests)
-    if beat.kind == "partition" and any(_is_cut_off(watch.name, moments[-1]) for watch in watches):
+    if beat.kind == "partition" and any(is_cut_off(watch.name, moments[-1]) for watch in watches):
         aside = SILENCE
     if beat.kind in ("idle", "wait") and moments[-1].lasting_leader:
         seconds = (beat.after.now_ms - beat.before.now_ms) / 1000
@@ -83,7 +97,7 @@ def _note_on(request: Request, now: Moment) -> str:
     if isinstance(request.message, api.Grant):
         return OWN_LEASE
     for old in now.requests[: request.id - 1]:
-        is_silent = old.response.state == "waiting" and _is_cut_off(old.name, now)
+        is_silent = old.response.state == "waiting" and is_cut_off(old.name, now)
         if is_silent and old.client == request.client and old.verb == request.verb == "watch":
             return MOVED.format(request.client)
     return ""
@@ -99,11 +113,13 @@ def _has_wildcard(request: Request) -> bool:
 def _draw(moments: Sequence[Moment], member: str, since: Moment, shows_lag: bool) -> Board:
     """Only an event that has arrived after `since` gets an arrow."""
     now = moments[-1]
-    state = now.states[member] if member else _furthest(now)
+    state = now.states[member] if member else furthest(now)
     store = state.keyspace
     if store is None:
         down = BoardRow("empty", "", notes=(Text(f"{state.name} is down", "bad"),))
         return build_board(REVISION_AXIS, [""], [down])
+    if moments[0].is_scripted:
+        return draw_beliefs(store, moments, since)
     # A client's later request replaces its earlier one, and a resumed watch its predecessor.
     calls: dict[object, Request] = {}
     watches: dict[object, Request] = {}
@@ -126,8 +142,8 @@ def _draw(moments: Sequence[Moment], member: str, since: Moment, shows_lag: bool
         store,
         [_exchange(request) for request in _latest(calls, MAX_CLIENTS)],
         [_cursor(request, now, since) for request in _latest(watches, MAX_WATCHERS)],
-        left_ms=_left_ms(moments),
-        uncompacted=_before_compaction(moments, store.compacted),
+        left_ms=lease_times_ms(moments[-1]),
+        uncompacted=before_compaction(moments, store.compacted),
         owner=f"{state.name}'s",
         replicas=list(_once_cut_off(moments)) if shows_lag else (),
     )
@@ -136,42 +152,14 @@ def _draw(moments: Sequence[Moment], member: str, since: Moment, shows_lag: bool
 def _once_cut_off(moments: Sequence[Moment]) -> Iterator[Replica]:
     now = moments[-1]
     for name, state in now.states.items():
-        if state.keyspace and any(_is_cut_off(name, moment) for moment in moments):
-            yield Replica(name, state.keyspace.revision, _is_cut_off(name, now))
+        if state.keyspace and any(is_cut_off(name, moment) for moment in moments):
+            yield Replica(name, state.keyspace.revision, is_cut_off(name, now))
 
 
 def _latest[Key](requests: dict[Key, Request], count: int) -> list[Request]:
     """The latest ones, in an order that stays the same while their clients take turns."""
     latest = sorted(request.id for request in requests.values())[-count:]
     return [request for request in requests.values() if request.id in latest]
-
-
-def _furthest(moment: Moment) -> State:
-    def progress(state: State) -> tuple[bool, int, bool]:
-        return state.keyspace is not None, state.applied_index, state.role == "leader"
-
-    return max(moment.states.values(), key=progress)
-
-
-def _before_compaction(moments: Sequence[Moment], revision: int) -> Keyspace | None:
-    def compacted(moment: Moment) -> int:
-        store = _furthest(moment).keyspace
-        return store.compacted if store else 0
-
-    number = bisect_left(moments, revision, key=compacted)
-    return _furthest(moments[number - 1]).keyspace if number else None
-
-
-def _left_ms(moments: Sequence[Moment]) -> dict[int, int]:
-    """Only the leader's clock counts."""
-    now = moments[-1]
-    leader = now.states.get(now.leader)
-    if leader is None or (clock := leader.keyspace) is None:
-        return {}
-    left_ms = {lease: clock.left_ms(lease, now.beat.after.now_ms) for lease in clock.leases}
-    # A late renewal or a new leader restarts the clock, but the revocation is already in the log.
-    entries = (entry for entry in leader.log.entries if entry.index > leader.applied_index)
-    return left_ms | {lease: 0 for entry in entries for lease in expired_in(entry.command)}
 
 
 def _exchange(request: Request) -> Exchange:
@@ -192,7 +180,7 @@ def _cursor(watch: Request, now: Moment, since: Moment) -> Cursor:
         problem = "canceled: compacted"
     elif watch.response.state != "waiting":
         problem = watch.response.text
-    elif _is_cut_off(watch.name, now):
+    elif is_cut_off(watch.name, now):
         problem = f"silent: {watch.name} is cut off"
     elif (watch.name, watch.client) in now.command.delayed_links:
         problem = "slow connection"
@@ -222,8 +210,3 @@ def _position(watch: Request, start: int, now: Moment) -> int:
 
 def _is_watching(request: Request) -> bool:
     return bool(request.notices) and request.response.state == "waiting"
-
-
-def _is_cut_off(name: str, now: Moment) -> bool:
-    roster = now.state_of(name).roster or now.states
-    return 2 * len(set(now.side_of(name)).intersection(roster)) <= len(roster)

@@ -1,5 +1,5 @@
-"""The parts of the store picture: what is true, what clients believe, and how both are drawn.
+"""The full edition's side of the picture Data, which `view_model.store` draws.
 
-Modules, in reading order: `versions`, `exchanges`, `clients`, `beliefs`, `timers`, `grid`,
-`cards`, `transactions`, `surprises`, `activity`, `captions`.
+Modules, in reading order: `versions`, `exchanges`, `timers`, `surprises`, `clients`, `v2_grid`,
+`captions`.
 """

@@ -1,6 +1,6 @@
 """Computed captions for the store picture: one sentence about the main event of a beat.
 
-`build_caption` takes a `StoreRun`. `_candidate_captions` yields what could be said, the most
+`build_caption` takes a `SimulatedRun`. `_candidate_captions` yields what could be said, the most
 important first, and the first caption wins. So a response outranks the change that it reports,
 and a beat in which only Raft was busy gets the last resort:
 
@@ -9,6 +9,7 @@ and a beat in which only Raft was busy gets the last resort:
 
 from collections.abc import Iterator, Sequence
 
+from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.tracing.v3 import LeaseEnded
 from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnResponse
 from learnetcd.etcd.wire.rpcpb.lease import (
@@ -19,16 +20,15 @@ from learnetcd.etcd.wire.rpcpb.lease import (
 )
 from learnetcd.stepping.session.build_views.request_outcomes import is_read
 from learnetcd.stepping.session.stale_reads import missed_change
+from learnetcd.stepping.simulator.clients import ClientRecord
 from learnetcd.stepping.simulator.decisions import Note
 from learnetcd.stepping.simulator.world_queries import leader_of_latest_term
 from learnetcd.stepping.stage.captions.phrases import Caption, say
 from learnetcd.stepping.stage.captions.requests import describe_absence
 from learnetcd.stepping.stage.frames.clients import request_kind
-from learnetcd.stepping.stage.pictures.keys import beliefs
-from learnetcd.stepping.stage.pictures.keys.clients import UNNAMED, StoreClient, StoreRun
-from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text
+from learnetcd.stepping.stage.pictures.keys.clients import UNNAMED, SimulatedRun
+from learnetcd.stepping.stage.pictures.keys.exchanges import response_of
 from learnetcd.stepping.stage.pictures.keys.surprises import unacknowledged_writes
-from learnetcd.stepping.stage.pictures.keys.versions import Version, key_text
 from learnetcd.stepping.stage.reasons import leases, requests
 from learnetcd.stepping.stage.reasons.replication import APPLY
 from learnetcd.stepping.stage.reasons.store import LOST_UPDATE, UNCHANGED
@@ -36,6 +36,14 @@ from learnetcd.util.text import count
 from learnetcd.view_model.labels import Label, join_labels, lease_label
 from learnetcd.view_model.model.reason import NO_REASON
 from learnetcd.view_model.model.sentence import Actor, Noun, compose
+from learnetcd.view_model.store import beliefs
+from learnetcd.view_model.store.exchanges import Exchange
+from learnetcd.view_model.store.run import StoreClient
+from learnetcd.view_model.store.versions import (
+    Version,
+    key_text,
+    range_text,
+)
 
 FAULTS_AND_ELECTIONS = frozenset({"crash", "restart", "partition", "heal", "elected", "violation"})
 """The kinds of step that the Raft picture's captions describe best."""
@@ -47,7 +55,7 @@ MAX_COMPARED_KEYS = 4
 """How many of a read's keys are compared with the store, to tell whether it is out of date."""
 
 
-def build_caption(run: StoreRun) -> Caption | None:
+def build_caption(run: SimulatedRun) -> Caption | None:
     """Describe a beat, or return None if nothing happened to the store or its clients."""
     context = run.context
     store = run.store
@@ -60,15 +68,15 @@ def build_caption(run: StoreRun) -> Caption | None:
     return None
 
 
-def _candidate_captions(run: StoreRun) -> Iterator[Caption | None]:
+def _candidate_captions(run: SimulatedRun) -> Iterator[Caption | None]:
     """Yield what could be said about a beat, the most important first. Some may be None."""
     kinds = {step.cause.kind for step in run.context.steps if step.cause}
     if "violation" in kinds:
         return
     yield _describe_unacknowledged_write(run)
-    if new := [exchange for exchange in run.exchanges if run.is_new(exchange)]:
+    if new := [exchange for exchange in run.exchanges if exchange.is_new]:
         latest = new[-1]
-        if latest.record.outcome != "pending" or kinds.isdisjoint(FAULTS_AND_ELECTIONS):
+        if latest.outcome != "pending" or kinds.isdisjoint(FAULTS_AND_ELECTIONS):
             yield _request_caption(run, _sender_of(run, latest), latest)
     yield _program_note(run)
     yield _describe_ended_lease(run)
@@ -86,9 +94,9 @@ def _candidate_captions(run: StoreRun) -> Iterator[Caption | None]:
         yield Caption("Time passes, and no key changes.", reason)
 
 
-def _describe_unacknowledged_write(run: StoreRun) -> Caption | None:
+def _describe_unacknowledged_write(run: SimulatedRun) -> Caption | None:
     for client in run.clients:
-        for revision in unacknowledged_writes(run, client):
+        for revision in unacknowledged_writes(run.context.world.clients, run.store, client):
             if revision > run.revision_before:
                 template = (
                     "{who:'s} write takes effect at revision {revision}, but no response arrives."
@@ -97,7 +105,7 @@ def _describe_unacknowledged_write(run: StoreRun) -> Caption | None:
     return None
 
 
-def _program_note(run: StoreRun) -> Caption | None:
+def _program_note(run: SimulatedRun) -> Caption | None:
     """What a demo's program says that it does, which matters more than Raft's progress."""
     notes = [step for step in run.context.steps if step.cause and isinstance(step.decision, Note)]
     if not notes or not run.context.world.clients.states:
@@ -105,7 +113,7 @@ def _program_note(run: StoreRun) -> Caption | None:
     return Caption(notes[-1].sentence, NO_REASON)
 
 
-def _sender_of(run: StoreRun, exchange: Exchange) -> StoreClient:
+def _sender_of(run: SimulatedRun, exchange: Exchange) -> StoreClient:
     for client in run.clients:
         if exchange in client.exchanges:
             return client
@@ -130,7 +138,7 @@ def _key(version: Version) -> Noun:
     return Noun(key_text(version.key), "plain", (version.row_id,))
 
 
-def _request_caption(run: StoreRun, client: StoreClient, exchange: Exchange) -> Caption:
+def _request_caption(run: SimulatedRun, client: StoreClient, exchange: Exchange) -> Caption:
     who = _actor(client)
     if exchange.written and (update := beliefs.find_lost_update(run.store, client)):
         template = "{who} {who:overwrite} {lost} without having seen it, so that update is lost."
@@ -138,7 +146,7 @@ def _request_caption(run: StoreRun, client: StoreClient, exchange: Exchange) -> 
         facts = f"The client had read {update.read.label}, before {update.lost.label}."
         reason = LOST_UPDATE.given(facts)
         return say(template, reason, who=who, lost=lost)
-    record = exchange.record
+    record = run.record(exchange)
     if record.is_connection_refused:
         template = "{who:'s} connection is refused, because S{member} {absence}."
         absence = describe_absence(run.context.world, record.member)
@@ -148,8 +156,8 @@ def _request_caption(run: StoreRun, client: StoreClient, exchange: Exchange) -> 
     return run.context.request_caption(sentence, record)
 
 
-def _describe_request(run: StoreRun, who: Actor, exchange: Exchange) -> str:
-    record = exchange.record
+def _describe_request(run: SimulatedRun, who: Actor, exchange: Exchange) -> str:
+    record = run.record(exchange)
     revision = exchange.requested_revision
     if record.outcome == "pending":
         action = "run a transaction" if exchange.kind == "transaction" else exchange.text
@@ -167,7 +175,7 @@ def _describe_request(run: StoreRun, who: Actor, exchange: Exchange) -> str:
     if record.outcome == "unknown":
         template = "{who} {who:get} no response, and cannot know whether the request took effect."
         return compose(template, who=who)
-    if exchange.is_compacted and exchange.message is None:  # a v2 watch
+    if exchange.is_compacted and exchange.is_v2:
         template = "{who} {who:need} event {revision}, but the store has dropped it."
         return compose(template, who=who, revision=revision)
     if exchange.is_compacted and exchange.kind != "other":
@@ -181,10 +189,10 @@ def _describe_request(run: StoreRun, who: Actor, exchange: Exchange) -> str:
         return _describe_new_watch(run, who, exchange)
     if exchange.kind == "read":
         return _describe_read(run, who, exchange)
-    return _describe_result(who, exchange, f"at {run.store.unit} {exchange.revision}")
+    return _describe_result(who, exchange, record, f"at {run.store.unit} {exchange.revision}")
 
 
-def _describe_new_watch(run: StoreRun, who: Actor, watch: Exchange) -> str:
+def _describe_new_watch(run: SimulatedRun, who: Actor, watch: Exchange) -> str:
     keys = range_text(watch.keys)
     if watch.requested_revision:
         keys = Label(keys, f" from {run.store.unit} {watch.requested_revision}")
@@ -200,17 +208,19 @@ def _describe_new_watch(run: StoreRun, who: Actor, watch: Exchange) -> str:
     return compose(template, who=who, keys=keys, events=events)
 
 
-def _describe_read(run: StoreRun, who: Actor, read: Exchange) -> str:
+def _describe_read(run: SimulatedRun, who: Actor, read: Exchange) -> str:
     existing = [version for version in read.seen if version.value is not None]
-    total = getattr(read.response, "count", len(existing))  # only v3 reports a count
+    total = getattr(
+        response_of(run.record(read)), "count", len(existing)
+    )  # only v3 reports a count
     compared = read.seen[:MAX_COMPARED_KEYS]
     # A linearizable read may miss a write that overlaps it, and is still correct.
-    is_local = request_kind(read.record.request) == "local-read"
-    may_be_stale = is_local or missed_change(run.context.world, read.record)
+    is_local = request_kind(run.record(read).request) == "local-read"
+    may_be_stale = is_local or missed_change(run.context.world, run.record(read))
     if read.requested_revision:
         ending = f", as of revision {read.requested_revision}."
     elif may_be_stale and any(beliefs.is_superseded(run.store, version) for version in compared):
-        ending = f" on S{read.record.member}, but that is out of date."
+        ending = f" on S{read.member}, but that is out of date."
     else:
         ending = "."
     if not total:
@@ -219,11 +229,12 @@ def _describe_read(run: StoreRun, who: Actor, read: Exchange) -> str:
     return compose("{who} {who:read} {what}{ending}", who=who, what=what, ending=ending)
 
 
-def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
+def _describe_result(who: Actor, exchange: Exchange, record: ClientRecord, at: str) -> str:
     """Describe the effect of a successful request. `at` is a phrase such as `at revision 3`."""
     written = exchange.written
     puts = [version for version in written if version.value is not None]
-    match exchange.response, exchange.message:
+    message = record.request.message if isinstance(record.request, V3Request) else None
+    match response_of(record), message:
         case TxnResponse(succeeded=False), _:
             template = "{who:'s} comparison fails, so the transaction takes its else branch."
             return compose(template, who=who)
@@ -279,7 +290,7 @@ def _describe_result(who: Actor, exchange: Exchange, at: str) -> str:
     return compose(template, who=who, versions=_versions(puts), at=at, attached=attached)
 
 
-def _describe_ended_lease(run: StoreRun) -> Caption | None:
+def _describe_ended_lease(run: SimulatedRun) -> Caption | None:
     for step in run.context.steps:
         for member, event in step.events:
             if not isinstance(event, LeaseEnded):
@@ -296,7 +307,7 @@ def _describe_ended_lease(run: StoreRun) -> Caption | None:
     return None
 
 
-def _describe_store_change(run: StoreRun) -> Caption | None:
+def _describe_store_change(run: SimulatedRun) -> Caption | None:
     """A change that no response has reported in this beat, such as an expiry."""
     store = run.store
     known = run.revision_before
@@ -312,14 +323,14 @@ def _describe_store_change(run: StoreRun) -> Caption | None:
     )
 
 
-def _describe_watch(run: StoreRun, client: StoreClient) -> Caption | None:
+def _describe_watch(run: SimulatedRun, client: StoreClient) -> Caption | None:
     watch = client.watch
     who = _actor(client)
     if watch is None:
         return None
-    record = watch.record
+    record = run.record(watch)
     reason = requests.notified(record)
-    if events := run.new_events(watch):
+    if events := watch.new_events:
         if len(events) > 1:
             template = "{who} {who:receive} {number} events, in order."
             return say(template, reason, who=who, number=len(events))

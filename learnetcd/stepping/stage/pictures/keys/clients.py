@@ -6,6 +6,8 @@ What the user sends with a key, a click or a typed line belongs to "You".
 """
 
 from collections import Counter
+from dataclasses import dataclass, replace
+from typing import override
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Request
 from learnetcd.etcd.member.member import Member
@@ -13,21 +15,32 @@ from learnetcd.etcd.member.request import KeyRequest, WatchRequest
 from learnetcd.etcd.wire.rpcpb.kv import RangeRequest
 from learnetcd.etcd.wire.rpcpb.lease import LeaseKeepAliveRequest
 from learnetcd.stepping.session.build_views.keyspace import client_nodes
+from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator.clients import ClientRecord, Clients
 from learnetcd.stepping.simulator.language.scene_commands import YOU
-from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, exchange_from_record
+from learnetcd.stepping.simulator.programs.client_faults import describe_fault
+from learnetcd.stepping.simulator.world import World
+from learnetcd.stepping.simulator.world_queries import reaches_a_quorum, running_members
+from learnetcd.stepping.stage.pictures.keys.exchanges import exchange_from_record
+from learnetcd.stepping.stage.pictures.keys.surprises import surprising_writes
+from learnetcd.stepping.stage.pictures.keys.timers import lease_countdown
 from learnetcd.stepping.stage.pictures.keys.versions import (
-    SCAN_LIMIT,
     V2Versions,
-    Version,
-    Versions,
+    V3Versions,
+    has_caught_up_leader,
     most_up_to_date_member,
     revision_of,
     v3_versions,
 )
 from learnetcd.stepping.stage.pictures.picture import BeatContext
-from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.model.board import CountdownRing
+from learnetcd.view_model.store.exchanges import Exchange
+from learnetcd.view_model.store.run import StoreClient, StoreRun
+from learnetcd.view_model.store.versions import (
+    SCAN_LIMIT,
+    Version,
+    Versions,
+)
 
 UNNAMED = "Client"
 MAX_WATCHES = 4
@@ -45,38 +58,16 @@ def last_step(record: ClientRecord) -> int:
     return max(record.asked_in, record.answered_in)
 
 
-@fast_dataclass(frozen=True, slots=True)
-class StoreClient:
-    """A client of the store and its recent requests, which the picture shows on one card."""
-
-    name: str
-    exchanges: tuple[Exchange, ...]
-    """In the order of their `last_step`."""
-    is_named: bool
-
-    @property
-    def row_id(self) -> str:
-        """The ID of its row."""
-        return f"client {self.name}"
-
-    @property
-    def watch(self) -> Exchange | None:
-        """The latest watch, unless it has ended and the client has moved on."""
-        for exchange in reversed(self.exchanges):
-            is_current = exchange.record.watches or exchange is self.exchanges[-1]
-            if exchange.kind == "watch" and exchange.record.outcome != "pending" and is_current:
-                return exchange
-        return None
-
-
-@fast_dataclass(frozen=True, slots=True)
-class StoreRun:
+@dataclass(frozen=True)
+class SimulatedRun(StoreRun):
     """The store and its clients at the end of one beat."""
 
+    store: V2Versions | V3Versions
     context: BeatContext
-    store: Versions
-    exchanges: tuple[Exchange, ...]
-    clients: tuple[StoreClient, ...]
+
+    def record(self, exchange: Exchange) -> ClientRecord:
+        """The request that an exchange describes."""
+        return self.context.world.clients[exchange.id]
 
     @property
     def revision_before(self) -> int:
@@ -86,20 +77,37 @@ class StoreRun:
         revisions = (revision_of(m, self.store) for m in running_members(self.context.before))
         return max(revisions, default=self.store.revision)
 
-    def is_new(self, exchange: Exchange) -> bool:
-        """Whether a request was sent or answered in this beat."""
-        return last_step(exchange.record) > self.context.before.step
+    @override
+    def countdown(self, lease: int, ttl_s: int) -> CountdownRing:
 
-    def new_events(self, watch: Exchange) -> list[Version]:
-        """The events that a watch received in this beat."""
-        before = self.context.before.clients
-        record = None if self.is_new(watch) else before.get(watch.record.request_id)
-        known = exchange_from_record(record).seen if record else ()
-        newest = known[-1].revision if known else 0
-        return [version for version in watch.seen if version.revision > newest]
+        return lease_countdown(self.context, lease, ttl_s)
+
+    @override
+    def had_lease(self, lease: int) -> bool:
+        return any(lease in one.v3.store.leases for one in running_members(self.context.before))
+
+    @override
+    def has_expired(self, tombstone: Version, previous: Version | None) -> bool:
+        requests = self.context.world.clients
+        if previous and previous.lease and tombstone.revision in requests.writers:
+            has_ended = not self.store.lease(previous.lease)
+            return has_ended and requests.writers[tombstone.revision] not in requests
+        return super().has_expired(tombstone, previous)
+
+    @override
+    def before_restore(self) -> Versions | None:
+        world = self.context.world
+        if GroundTruth(world).is_intact or not has_caught_up_leader(world):
+            return None
+        members = (member for then in self.context.earlier for member in running_members(then))
+        return max(map(V3Versions, members), key=lambda store: store.revision, default=self.store)
+
+    @override
+    def surprising_writes(self, client: StoreClient) -> dict[int, str]:
+        return surprising_writes(self.context.world.clients, self.store, client)
 
 
-def build_store_run(context: BeatContext) -> StoreRun | None:
+def build_store_run(context: BeatContext) -> SimulatedRun | None:
     """Find the store and the clients. Return None if no member has been running recently."""
     member = most_up_to_date_member(context)
     if member is None:
@@ -112,14 +120,41 @@ def build_store_run(context: BeatContext) -> StoreRun | None:
     ordered = sorted(records.values(), key=last_step)
     v3 = [record for record in ordered if isinstance(record.request, V3Request)]
     v2 = [record for record in ordered if isinstance(record.request, KeyRequest | WatchRequest)]
-    store: Versions
+    store: V2Versions | V3Versions
     if _shows_v2(context, member, v2, v3):
         store = V2Versions(member)
-        exchanges = tuple(map(exchange_from_record, v2))
+        exchanges = tuple(_exchange(context, record) for record in v2)
     else:
         store = v3_versions(context, member)
-        exchanges = tuple(map(exchange_from_record, v3))
-    return StoreRun(context, store, exchanges, _clients(context, exchanges))
+        exchanges = tuple(_exchange(context, record) for record in v3)
+    world = context.world
+    revisions = {alive: revision_of(world.member(alive), store) for alive in world.alive_ids}
+    clients = _clients(context, exchanges)
+    return SimulatedRun(store, exchanges, clients, revisions, _cut_off_member(world), context)
+
+
+def _exchange(context: BeatContext, record: ClientRecord) -> Exchange:
+    """An exchange, with what this beat has added to it."""
+    exchange = exchange_from_record(record)
+    is_new = last_step(record) > context.before.step
+    if exchange.kind == "watch":
+        earlier = None if is_new else context.before.clients.get(record.request_id)
+        known = exchange_from_record(earlier).seen if earlier else ()
+        newest = known[-1].revision if known else 0
+        events = tuple(version for version in exchange.seen if version.revision > newest)
+        is_blocked = context.world.clients.is_blocked(record.request_id)
+        exchange = replace(exchange, new_events=events, is_blocked=is_blocked)
+    return replace(exchange, is_new=True) if is_new else exchange
+
+
+def _cut_off_member(world: World) -> int:
+    """A member that a cut link separates from the majority, or else from the leader; or 0."""
+    cut = [member for member in world.alive_ids if any(member in link for link in world.cuts)]
+    for member in cut:
+        if not world.paused(member) and not reaches_a_quorum(world, member):
+            return member
+    leader = GroundTruth(world).leader
+    return next((member for member in cut if (leader, member) in world.cuts), 0)
 
 
 def _recent_records(requests: Clients) -> list[ClientRecord]:
@@ -162,7 +197,7 @@ def _clients(context: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Sto
     has_program = bool(context.world.clients.states)
     by_name: dict[str, list[Exchange]] = {name: [] for name in names.values()}
     for exchange in exchanges:
-        request_id = exchange.record.request_id
+        request_id = exchange.id
         name = names.get(request_id, "")
         if name == "kubectl" and request_id <= context.background_until:
             continue  # the scene has not named this client either
@@ -177,10 +212,14 @@ def _clients(context: BeatContext, exchanges: tuple[Exchange, ...]) -> tuple[Sto
     for request_id, name in sorted(names.items()):
         first_request.setdefault(name, request_id)
     for name in by_name.keys() - named:
-        first_request[name] = min(exchange.record.request_id for exchange in by_name[name])
+        first_request[name] = min(exchange.id for exchange in by_name[name])
     clients = []
     for row, name in enumerate(sorted(by_name, key=lambda name: first_request[name])):
         is_shown_in_advance = row < LEADING_CLIENTS and first_request[name] > last_id
         if by_name[name] or is_shown_in_advance:
-            clients.append(StoreClient(name, tuple(by_name[name]), is_named=name in named))
+            is_program = name in context.world.clients.states
+            fault = describe_fault(context.world, name)
+            clients.append(
+                StoreClient(name, tuple(by_name[name]), name in named, is_program, fault)
+            )
     return tuple(clients)

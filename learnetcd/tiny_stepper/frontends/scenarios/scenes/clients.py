@@ -16,6 +16,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.driver import NO_LEADER, Driver,
 from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import Steps, notices_of, spread
 from learnetcd.tiny_stepper.narration.beats.moment import Command, as_v3, v3_command
 from learnetcd.tiny_stepper.simulator.client import Request, Response
+from learnetcd.tiny_stepper.simulator.machine import NAMES
 
 
 @dataclass
@@ -71,3 +72,20 @@ class Client:
         """The revision of each event that a watch has received."""
         notices = notices_of(self.driver, watch)
         return [event.kv.mod_revision for notice in notices for event in notice.events]
+
+
+def stored(driver: Driver, name: str = NAMES[0]) -> dict[str, str | None]:
+    """The keys in a member's v3 store, with their values."""
+    store = driver[name].keyspace
+    return {key: version.value for key, version in store.current.items()} if store else {}
+
+
+def values(response: Response) -> list[str]:
+    """The values that a v3 response has returned, in order."""
+    results = response.v3.results if response.v3 else []
+    return [kv.value for result in results for kv in result.kvs]
+
+
+def has_succeeded(response: Response) -> bool:
+    """Whether a transaction's conditions have held."""
+    return bool(response.v3 and response.v3.succeeded)

@@ -4,6 +4,7 @@ from collections.abc import Generator
 
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client
+from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import spread
 from learnetcd.tiny_stepper.narration.beats.moment import Command, finishing
 from learnetcd.tiny_stepper.simulator.client import CLIENT, Request
 from learnetcd.tiny_stepper.simulator.machine import NAMES
@@ -69,3 +70,11 @@ def acknowledge(driver: Driver, write: Request) -> Script:
 def terms(driver: Driver, name: str) -> list[int]:
     """The terms of a member's entries."""
     return [entry.term for entry in driver[name].log.entries]
+
+
+def start_store(driver: Driver, *requests: object) -> Script:
+    """Let S1 lead, and fill the v3 store. The picture shows no client for these requests."""
+    yield from elect(driver, S1)
+    yield from spread(driver)
+    for request in requests:
+        yield from Client(driver, CLIENT).call(request)

@@ -4,28 +4,14 @@
        color  [red]----------[blue]--------      the column `…` holds everything older
         size          [big]-----------[deleted]
 
-The first functions draw any versions along any axis. `draw_v3` and `draw_v2` choose them.
+The first functions draw any versions along any axis. `draw_v3` chooses them.
 """
 
 from collections.abc import Iterator, Sequence
 
-from learnetcd.etcd.store_v3.key_range import KeyRange
-from learnetcd.stepping.simulator.world_queries import running_members
-from learnetcd.stepping.stage.pictures.keys import beliefs
-from learnetcd.stepping.stage.pictures.keys.clients import StoreRun
-from learnetcd.stepping.stage.pictures.keys.timers import ttl_notes
-from learnetcd.stepping.stage.pictures.keys.versions import (
-    SCAN_LIMIT,
-    V3Versions,
-    Version,
-    changes_since,
-    key_text,
-    latest_version,
-    value_text,
-)
 from learnetcd.util.text import count
 from learnetcd.view_model.facts.boards import Axis
-from learnetcd.view_model.labels import abbreviation, width_in_cells
+from learnetcd.view_model.labels import abbreviation
 from learnetcd.view_model.model.board import (
     BoardRow,
     ColumnBand,
@@ -36,11 +22,18 @@ from learnetcd.view_model.model.board import (
     TileStyle,
     Tone,
 )
+from learnetcd.view_model.store import beliefs
+from learnetcd.view_model.store.run import StoreRun
+from learnetcd.view_model.store.versions import (
+    Keys,
+    Version,
+    changes_since,
+    is_discarded,
+    key_text,
+    latest_version,
+)
 
 MAX_COLUMNS = 7
-WIDE_COLUMNS = 4
-"""How many columns there are if a v2 event is longer than `SHORT_EVENT_WIDTH`."""
-SHORT_EVENT_WIDTH = 12
 GONE = "gone"
 """The ID of the band over the discarded revisions."""
 EXPIRED = abbreviation("key expired", "expired")
@@ -71,7 +64,7 @@ def choose_keys(run: StoreRun, changes: Sequence[Version], room: int) -> tuple[l
     seen = run.exchanges[-1].seen if run.exchanges else ()
     read = [version for version in seen if latest_version(store, version.key)]
     important = (*read[:2], *changes[-1:], *_missed_or_held(run, changes))
-    candidates = (*important, *reversed(changes), *store.current(KeyRange(b"", None)))
+    candidates = (*important, *reversed(changes), *store.current(Keys()))
     keys = list(dict.fromkeys(version.key for version in candidates))
     if len(keys) <= room:
         return keys, 0
@@ -92,7 +85,11 @@ def _missed_or_held(run: StoreRun, changes: Sequence[Version]) -> Iterator[Versi
 
 
 def draw_key(
-    run: StoreRun, axis: Axis, versions: Sequence[Version], was: str = ""
+    run: StoreRun,
+    axis: Axis,
+    versions: Sequence[Version],
+    was: str = "",
+    notes: tuple[Text, ...] = (),
 ) -> Iterator[Part]:
     """Draw the row of a key, given its versions from the oldest to the current one.
 
@@ -100,20 +97,19 @@ def draw_key(
     """
     current = versions[-1]
     row = current.row_id
-    notes = ttl_notes(run, current)
     evidence = (current.id,) if len(versions) == 1 else ()
     yield BoardRow(row, key_text(current.key), notes=notes, is_code=True, evidence=evidence)
     ends = [*(version.revision for version in versions[1:]), axis.last]
     predecessors = [None, *versions[:-1]]
     for previous, version, end in zip(predecessors, versions, ends, strict=True):
         if version.value is None:
-            text = EXPIRED if beliefs.has_expired(run, version, previous) else DELETED
+            text = EXPIRED if run.has_expired(version, previous) else DELETED
         else:
-            text = value_text(version.value)
+            text = version.value_text
         first = axis.column(version.revision)
         last = axis.column(end)
         place = version.id, row, first, first, text
-        if run.store.is_discarded(version):
+        if is_discarded(run.store, version):
             yield Tile(*place, "muted", "dashed")
         elif version.value is None:
             yield Tile(*place, "muted", "dashed", was)
@@ -165,8 +161,7 @@ def _history(run: StoreRun, axis: Axis, key: bytes, changes: Sequence[Version]) 
 
 def _draw_restore(run: StoreRun, axis: Axis) -> tuple[Axis, list[Part]]:
     """Draw the versions that a restore from a backup has undone, and extend the axis to them."""
-    members = (member for world in run.context.earlier for member in running_members(world))
-    old = max(map(V3Versions, members), key=lambda store: store.revision, default=run.store)
+    old = run.before_restore() or run.store
     end = min(old.revision, axis.first + MAX_COLUMNS - 2)
     axis = axis._replace(future=max(0, end - axis.last))
     tiles = []
@@ -178,43 +173,3 @@ def _draw_restore(run: StoreRun, axis: Axis) -> tuple[Axis, list[Part]]:
     notes = (Text("lost in the restore", "bad"),)
     evidence = tuple(tile.id for tile in tiles)
     return axis, [BoardRow(RESTORE, "before", notes=notes, evidence=evidence), *tiles]
-
-
-# --- v2: only the current values, and a buffer of recent events -----------------------------------
-
-
-def draw_v2(run: StoreRun, room: int) -> tuple[Axis, list[Part]]:
-    """Draw the values in one column, unless the events matter: they are what a watcher follows."""
-    is_watched = any(exchange.kind == "watch" for exchange in run.exchanges)
-    if not is_watched and run.store.member.store.history.capacity >= MAX_COLUMNS:
-        axis = Axis(run.store.revision, run.store.revision)
-        return axis, [*_draw_values(run, axis, room)]
-    axis = recent_axis(run, first_write=1)
-    events = changes_since(run.store, axis.first)
-    if any(width_in_cells(event.label) > SHORT_EVENT_WIDTH for event in events):
-        axis = recent_axis(run, first_write=1, columns=WIDE_COLUMNS)
-    return axis, [*_draw_values(run, axis, room - 1), *_draw_events(run, axis)]
-
-
-def _draw_values(run: StoreRun, axis: Axis, room: int) -> Iterator[Part]:
-    """Draw each key's current value, noting the old one if this beat has replaced it."""
-    keys, hidden = choose_keys(run, changes_since(run.store, axis.last - MAX_COLUMNS), room)
-    for key in sorted(keys):
-        current, *older = run.store.history(key)
-        was = ""
-        if older and current.revision > run.revision_before and older[0].value is not None:
-            was = value_text(older[0].value)
-        yield from draw_key(run, axis, [current], was)
-    if hidden:
-        # Counting stops after `SCAN_LIMIT` nodes, some of which may be directories.
-        is_counted = run.store.key_count < SCAN_LIMIT // 2
-        text = count(hidden, "more key") if is_counted else "many more keys"
-        yield BoardRow("more", "…", notes=(Text(text, "muted"),))
-
-
-def _draw_events(run: StoreRun, axis: Axis) -> Iterator[Part]:
-    yield BoardRow("events", "events")
-    for event in changes_since(run.store, axis.first):
-        column = axis.column(event.revision)
-        yield Tile(event.event_id, "events", column, column, event.label, "plain")
-    yield from draw_discarded(run, axis, "events dropped")

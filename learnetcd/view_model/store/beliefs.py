@@ -7,39 +7,18 @@ no author has to say that a client is wrong.
 import re
 from itertools import pairwise
 
-from learnetcd.etcd.api_v3 import lock_queue
-from learnetcd.etcd.member.request import KeyRequest
-from learnetcd.etcd.store_v3.key_range import key_range
-from learnetcd.etcd.wire.rpcpb.kv import (
-    Compare,
-    CompareResult,
-    CompareTarget,
-    DeleteRangeRequest,
-    RangeRequest,
-    SortTarget,
-    TxnRequest,
-    TxnResponse,
-)
-from learnetcd.etcd.wire.rpcpb.lease import (
-    LeaseGrantResponse,
-    LeaseKeepAliveResponse,
-    LeaseRevokeRequest,
-    LeaseTimeToLiveResponse,
-)
-from learnetcd.stepping.session.ground_truth import GroundTruth
-from learnetcd.stepping.simulator.histories.v3_operation import parts_of
-from learnetcd.stepping.simulator.language.scene_commands import YOU
-from learnetcd.stepping.stage.pictures.keys.clients import StoreClient, StoreRun
-from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange
-from learnetcd.stepping.stage.pictures.keys.versions import (
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.view_model.model.sentence import READER
+from learnetcd.view_model.store.exchanges import Exchange
+from learnetcd.view_model.store.run import StoreClient, StoreRun
+from learnetcd.view_model.store.versions import (
     SCAN_LIMIT,
+    Keys,
     Version,
     Versions,
     changes_since,
-    has_caught_up_leader,
     latest_version,
 )
-from learnetcd.util.fast_dataclass import fast_dataclass
 
 LOCK_NAME = re.compile(rb"(?<![bc])lock|leader|(?<!s)election")
 """The store has no notion of a lock. A key is one if its name says so, or its client queues."""
@@ -123,7 +102,7 @@ def find_lost_update(store: Versions, client: StoreClient) -> LostUpdate | None:
 
 
 def _may_have_written(exchange: Exchange, version: Version) -> bool:
-    if exchange.kind not in ("write", "transaction") or exchange.record.outcome == "refused":
+    if exchange.kind not in ("write", "transaction") or exchange.outcome == "refused":
         return False
     return exchange.revision in (0, version.revision)  # without a response, the revision is 0
 
@@ -139,12 +118,10 @@ def find_overwriting_client(run: StoreRun, version: Version) -> StoreClient | No
 
 def find_rolled_back_revision(run: StoreRun, client: StoreClient) -> int:
     """A revision that a client has seen, but that a restore from a backup has undone, or 0."""
-    world = run.context.world
-    if GroundTruth(world).is_intact or not has_caught_up_leader(world):
-        return 0  # the stores may only be behind
     versions = (version for exchange in client.exchanges for version in exchange.seen)
     newest = max((version.revision for version in versions), default=0)
-    return newest if newest > run.store.revision else 0
+    # Without a restore, the store is only behind.
+    return newest if newest > run.store.revision and run.before_restore() else 0
 
 
 def first_unreported_revision(store: Versions, watch: Exchange) -> int:
@@ -209,7 +186,7 @@ def last_acquired_lock(store: Versions, client: StoreClient) -> Lock | None:
             was_rejected = False
         elif lock and _releases_lock(exchange, lock):
             lock = None
-        elif lock and _fails_comparison(exchange, lock.key):
+        elif lock and any(one.keys.low == lock.key for one in exchange.failed_compares):
             was_rejected = True
     if lock is None:
         return None
@@ -224,7 +201,7 @@ def has_seen_rival(client: StoreClient, lock: Version) -> bool:
     """Whether a client's last read of its lock's queue showed an older key, which it waits for."""
     known = knowledge(client.exchanges)
     directory, _, _ = lock.key.rpartition(b"/")
-    queue = key_range(directory + b"/", directory + b"0")
+    queue = _keys_in(directory)
     for exchange in reversed(client.exchanges):
         if exchange.kind == "read" and exchange.is_done and exchange.keys == queue:
             rivals = (known.get(version.key, version) for version in exchange.seen)
@@ -234,25 +211,14 @@ def has_seen_rival(client: StoreClient, lock: Version) -> bool:
     return False
 
 
-def _fails_comparison(exchange: Exchange, key: bytes) -> bool:
-    """Whether an exchange is a failed transaction that compared this key."""
-    match exchange.message, exchange.response:
-        case TxnRequest(compare=compares), TxnResponse(succeeded=False):
-            return any(compare.key == key for compare in compares)
-    return False
+def _keys_in(directory: bytes) -> Keys:
+    return Keys(directory + b"/", directory + b"0")  # "0" follows "/"
 
 
 def _joins_queue(client: StoreClient, own: Version) -> bool:
     """Whether a client follows the protocol of etcd's locks, in which the oldest key wins."""
     directory, _, _ = own.key.rpartition(b"/")
-    messages = [exchange.message for exchange in client.exchanges]
-    if lock_queue.join(directory, own.lease, own.value or b"") in messages:
-        return True
-    parts = (part for message in messages for part in parts_of(message))
-    reads = [part for part in parts if isinstance(part, RangeRequest)]
-    return any(
-        read.key == directory + b"/" and read.sort_target == SortTarget.CREATE for read in reads
-    )
+    return any(directory in exchange.queues for exchange in client.exchanges)
 
 
 def _is_queued(store: Versions, client: StoreClient, lock: Version) -> bool:
@@ -261,41 +227,26 @@ def _is_queued(store: Versions, client: StoreClient, lock: Version) -> bool:
     is_named_lock = any(word.end() == len(directory) for word in LOCK_NAME.finditer(directory))
     if not is_named_lock and not _joins_queue(client, lock):
         return False
-    rivals = store.current(key_range(directory + b"/", directory + b"0"))  # "0" follows "/"
+    rivals = store.current(_keys_in(directory))
     return any(rival.created < lock.revision for rival in rivals)
 
 
 def _acquired_lock(client: StoreClient, exchange: Exchange) -> Version | None:
-    message = exchange.message
-    request = exchange.record.request
-    absent: list[bytes] = []
-    if isinstance(request, KeyRequest) and request.prev_exist is False:
-        absent = [version.key for version in exchange.written]
-    elif isinstance(message, TxnRequest) and getattr(exchange.response, "succeeded", False):
-        absent = [compare.key for compare in message.compare if tests_absence(compare)]
     for version in exchange.written:
-        if version.key not in absent:
+        if not exchange.has_created(version.key):
             continue
         if LOCK_NAME.search(version.key) or (version.lease and _joins_queue(client, version)):
             return version
     return None
 
 
-def tests_absence(compare: Compare) -> bool:
-    """Whether a comparison holds only for a missing key, whose version and revisions are 0."""
-    is_counter = compare.target not in (CompareTarget.VALUE, CompareTarget.LEASE)
-    is_zero = not (compare.version or compare.create_revision or compare.mod_revision)
-    return is_counter and is_zero and compare.result == CompareResult.EQUAL
-
-
 def _releases_lock(exchange: Exchange, lock: Version) -> bool:
     """Whether a client has given up a lock, even if it got no response."""
-    is_unanswered = exchange.record.outcome == "unknown"
-    if isinstance(exchange.message, LeaseRevokeRequest):
-        return (exchange.is_done or is_unanswered) and lock.lease == exchange.message.ID
-    if is_unanswered and exchange.message:
-        parts = parts_of(exchange.message)
-        return any(isinstance(part, DeleteRangeRequest) and part.key == lock.key for part in parts)
+    is_unanswered = exchange.outcome == "unknown"
+    if exchange.leases.revoked:
+        return (exchange.is_done or is_unanswered) and lock.lease == exchange.leases.revoked
+    if is_unanswered:
+        return lock.key in exchange.deletes
     return any(version.key == lock.key and version.value is None for version in exchange.written)
 
 
@@ -303,37 +254,13 @@ def assumed_lease_id(client: StoreClient) -> int:
     """The lease that a client believes it has, or 0."""
     lease = 0
     # Each typed command is a process of its own, which remembers no lease.
-    remembered = client.exchanges[-1:] if client.name == YOU else client.exchanges
+    remembered = client.exchanges[-1:] if client.name == READER else client.exchanges
     for exchange in remembered:
-        match exchange.response:
-            case LeaseGrantResponse(ID=granted):
-                lease = granted
-            case LeaseKeepAliveResponse(ID=renewed, TTL=ttl):
-                if ttl > 0:
-                    lease = renewed
-                elif renewed == lease:
-                    lease = 0
-            case LeaseTimeToLiveResponse(ID=asked, TTL=-1) if asked == lease:  # it has ended
-                lease = 0
+        lease = exchange.leases.confirmed or lease
+        if exchange.leases.ended == lease:
+            lease = 0
         lease = next((version.lease for version in exchange.written if version.lease), lease)
-        is_revoked = exchange.is_done and exchange.message == LeaseRevokeRequest(lease)
+        is_revoked = exchange.is_done and exchange.leases.revoked == lease
         if is_revoked or "lease not found" in exchange.error:
             lease = 0
     return lease
-
-
-def has_expired(run: StoreRun, tombstone: Version, previous: Version | None) -> bool:
-    """Whether a key was deleted because its time ran out, and not by a client."""
-    if previous is None or not previous.lease:
-        return tombstone.is_expiry
-    if previous.lease in run.store.member.v3.store.leases:
-        return False
-    requests = run.context.world.clients
-    if tombstone.revision in requests.writers:
-        return requests.writers[tombstone.revision] not in requests
-    for exchange in run.exchanges:
-        has_revoked = exchange.message == LeaseRevokeRequest(previous.lease) and not exchange.error
-        has_deleted = exchange.kind == "write" and exchange.revision == tombstone.revision
-        if has_revoked or has_deleted or tombstone in exchange.written:
-            return False
-    return True

@@ -9,24 +9,23 @@ does not apply, and the first that applies gets the card. `beliefs` works out th
 
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from math import ceil
 from operator import itemgetter
 
-from learnetcd.etcd.wire.rpcpb.kv import CompactionRequest, DeleteRangeResponse, TxnRequest
-from learnetcd.stepping.simulator.histories.v3_operation import leased_puts
-from learnetcd.stepping.stage.pictures.contents import build_card
-from learnetcd.stepping.stage.pictures.keys import beliefs
-from learnetcd.stepping.stage.pictures.keys.clients import StoreClient, StoreRun
-from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange, range_text
-from learnetcd.stepping.stage.pictures.keys.timers import lease_countdown
-from learnetcd.stepping.stage.pictures.keys.versions import (
+from learnetcd.util.text import count
+from learnetcd.view_model.facts.boards import build_card
+from learnetcd.view_model.labels import Label, join_labels, key_label, lease_label, width_in_cells
+from learnetcd.view_model.model.board import BoardRow, Card, CountdownRing, Text
+from learnetcd.view_model.store import beliefs
+from learnetcd.view_model.store.exchanges import Exchange
+from learnetcd.view_model.store.run import StoreClient, StoreRun
+from learnetcd.view_model.store.versions import (
     SCAN_LIMIT,
     Version,
     key_text,
     latest_version,
+    range_text,
 )
-from learnetcd.util.text import count
-from learnetcd.view_model.labels import Label, join_labels, key_label, lease_label, width_in_cells
-from learnetcd.view_model.model.board import BoardRow, Card, Text
 
 LINE_WIDTH = 26
 MAX_KEYS = 4
@@ -47,27 +46,39 @@ def build_client_card(run: StoreRun, client: StoreClient) -> Card:
 
 def lease_row(run: StoreRun) -> BoardRow | None:
     """Etcd's card, since it is etcd that counts a lease down. It has the most urgent lease."""
-    leases = run.store.member.v3.store.leases
-    before = run.context.before
     candidates = []
     for client in run.clients:
-        if ring := lease_countdown(run, client):
-            lease = beliefs.assumed_lease_id(client)
-            is_recent = lease in leases or any(
-                lease in before.member(member).v3.store.leases for member in before.alive_ids
-            )
-            live = leases.by_id.get(lease)
-            left_s = ring.fraction * live.TTL if live else 0
-            urgency = (not is_recent, left_s)
-            candidates.append((urgency, client, lease, ring))
+        if lease := beliefs.assumed_lease_id(client):
+            live = run.store.lease(lease)
+            ring = run.countdown(lease, live.ttl_s) if live else countdown_ring(left_ms=0, ttl_s=1)
+            is_recent = live or run.had_lease(lease)
+            left_s = ring.fraction * live.ttl_s if live else 0
+            candidates.append(((not is_recent, left_s), client, lease, ring))
     if not candidates:
         return None
     _, client, lease, ring = min(candidates, key=itemgetter(0))
     name = _code("lease ", key_label(lease_label(lease)))
     if len(run.clients) > 1 and client.is_named:
         name = Text(Label(key_label(client.name), "'s lease"))
-    state = Text("time left" if lease in leases else "ended")
+    state = Text("time left" if run.store.lease(lease) else "ended")
     return BoardRow(f"lease {lease}", "etcd", Card((name, state), ring=ring))
+
+
+def countdown_ring(left_ms: float, ttl_s: int) -> CountdownRing:
+    """The time left on a lease."""
+    fraction = max(0, left_ms) / (max(1, ttl_s) * 1000)
+    return CountdownRing(min(1.0, fraction), duration_text(left_ms))
+
+
+def duration_text(left_ms: float) -> str:
+    """The time left, rounded up: `0.4 s`, `48 s`, `5 min`."""
+    seconds = max(0, left_ms) / 1000
+    for unit, size in (("d", 86_400), ("h", 3600), ("min", 60)):
+        if seconds >= 2 * size:
+            return f"{ceil(seconds / size)} {unit}"
+    if seconds < 1:
+        return f"{ceil(seconds * 10) / 10:g} s"
+    return f"{ceil(seconds)} s"
 
 
 # --- topics ---------------------------------------------------------------------------------------
@@ -99,28 +110,27 @@ def _lease(run: StoreRun, client: StoreClient) -> list[Text]:
     if not lease or client.watch or client.exchanges[-1].seen:
         return []
     belief = _code("has lease ", key_label(lease_label(lease)))
-    leases = run.store.member.v3.store.leases
-    if lease not in leases:
+    live = run.store.lease(lease)
+    if live is None:
         return [belief, Text("but it has ended", "bad")]
-    keys = leases.key_count(lease)
-    if keys == 0:
+    if live.key_count == 0:
         return [belief, Text("no keys", "muted")]
-    if keys == 1:
-        return [belief, Text(Label("its key: ", key_text(leases.keys_of(lease)[0])))]
-    return [belief, Text(count(keys, "key"))]
+    if live.only_key is not None:
+        return [belief, Text(Label("its key: ", key_text(live.only_key)))]
+    return [belief, Text(count(live.key_count, "key"))]
 
 
 def _missing_lease(run: StoreRun, client: StoreClient) -> list[Text]:
     """The client's latest write names a lease that does not exist."""
-    finished = (exchange for exchange in client.exchanges if not exchange.record.is_open)
+    finished = (exchange for exchange in client.exchanges if not exchange.is_open)
     writes = [exchange for exchange in finished if exchange.kind not in ("read", "watch")]
-    if not writes or writes[-1].message is None or "lease not found" not in writes[-1].error:
+    if not writes or "lease not found" not in writes[-1].error:
         return []
-    if client.name not in run.context.world.clients.states:  # only a program goes on using it
+    if not client.is_program:  # only a program goes on using it
         return []
-    for put in leased_puts(writes[-1].message):
-        if put.lease not in run.store.member.v3.store.leases:
-            belief = _code("uses lease ", key_label(lease_label(put.lease)))
+    for lease in writes[-1].leases.attached:
+        if not run.store.lease(lease):
+            belief = _code("uses lease ", key_label(lease_label(lease)))
             return [belief, Text("but it does not exist", "bad")]
     return []
 
@@ -149,7 +159,7 @@ def _watch(run: StoreRun, client: StoreClient) -> list[Text]:
     else:
         belief = _code(f"{_watch_verb(watch)} ", range_text(watch.keys))
         status = Text("no events yet", "muted")
-    if known and watch.record.watches:
+    if known and watch.is_watching:
         lost = beliefs.find_rolled_back_revision(run, client)
         if lost:
             return [belief, Text(f"but {run.store.unit} {lost} is gone", "bad")]
@@ -161,7 +171,7 @@ def _watch(run: StoreRun, client: StoreClient) -> list[Text]:
 
 
 def _watch_verb(watch: Exchange) -> str:
-    if watch.record.watches:
+    if watch.is_watching:
         return "watches"
     if watch.is_compacted:
         return "wants"
@@ -183,10 +193,10 @@ def _result(run: StoreRun, client: StoreClient) -> list[Text]:
         return []
     if last.written:
         return _written_versions(run, last.written)
-    if isinstance(last.response, DeleteRangeResponse):
-        return [_code(f"deleted {count(last.response.deleted, 'key')}"), ACKNOWLEDGED]
-    if isinstance(last.message, CompactionRequest):
-        return [_code(f"compacted at {last.message.revision}"), ACKNOWLEDGED]
+    if last.deleted is not None:
+        return [_code(f"deleted {count(last.deleted, 'key')}"), ACKNOWLEDGED]
+    if last.compacts_at is not None:
+        return [_code(f"compacted at {last.compacts_at}"), ACKNOWLEDGED]
     if last.kind == "read":
         return [Text("found no keys")]
     return [_code(last.text), Text("✓ done")] if last.kind == "other" else []
@@ -194,12 +204,10 @@ def _result(run: StoreRun, client: StoreClient) -> list[Text]:
 
 def _comparison(run: StoreRun, client: StoreClient) -> list[Text]:
     """The belief behind a transaction that is pending or has failed."""
-    message = client.exchanges[-1].message
+    txn = client.exchanges[-1].transaction
     known = beliefs.knowledge(client.exchanges)
-    compares = message.compare[:MAX_KEYS] if isinstance(message, TxnRequest) else ()
-    return _known_versions(
-        run, [known[compare.key] for compare in compares if compare.key in known]
-    )
+    keys = [compare.keys.low for compare in txn.compares[:MAX_KEYS]] if txn else []
+    return _known_versions(run, [known[key] for key in keys if key in known])
 
 
 def _earlier_belief(run: StoreRun, client: StoreClient) -> list[Text]:
@@ -207,7 +215,7 @@ def _earlier_belief(run: StoreRun, client: StoreClient) -> list[Text]:
     known = _newest(list(beliefs.knowledge(client.exchanges).values()))
     if known and any(known[-1] in exchange.written for exchange in client.exchanges):
         return _written_versions(run, known)
-    outcome = client.exchanges[-1].record.outcome
+    outcome = client.exchanges[-1].outcome
     return _known_versions(run, known) or [Text(OUTCOMES.get(outcome, "no response"))]
 
 

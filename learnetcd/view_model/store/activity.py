@@ -10,24 +10,6 @@ drawing the rest collects its notes and the evidence that is highlighted with it
 
 from collections.abc import Container, Iterable
 
-from learnetcd.etcd.member.request import KeyRequest
-from learnetcd.etcd.wire.rpcpb.kv import TxnRequest
-from learnetcd.stepping.labels.requests import with_locality
-from learnetcd.stepping.stage.pictures.contents import client_fault_notes
-from learnetcd.stepping.stage.pictures.keys import beliefs
-from learnetcd.stepping.stage.pictures.keys.cards import build_client_card
-from learnetcd.stepping.stage.pictures.keys.clients import StoreClient, StoreRun
-from learnetcd.stepping.stage.pictures.keys.exchanges import Exchange
-from learnetcd.stepping.stage.pictures.keys.grid import GONE, RESTORE
-from learnetcd.stepping.stage.pictures.keys.surprises import surprising_writes
-from learnetcd.stepping.stage.pictures.keys.transactions import failed_on, transaction_notes
-from learnetcd.stepping.stage.pictures.keys.versions import (
-    Version,
-    latest_version,
-    revision_of,
-    value_text,
-)
-from learnetcd.util.text import text_to_bytes
 from learnetcd.view_model.facts.boards import Axis
 from learnetcd.view_model.labels import Label, join_labels
 from learnetcd.view_model.model.board import (
@@ -40,6 +22,16 @@ from learnetcd.view_model.model.board import (
     Part,
     Text,
     Tone,
+)
+from learnetcd.view_model.store import beliefs
+from learnetcd.view_model.store.cards import build_client_card
+from learnetcd.view_model.store.exchanges import Exchange, Transaction
+from learnetcd.view_model.store.grid import GONE, RESTORE
+from learnetcd.view_model.store.run import StoreClient, StoreRun
+from learnetcd.view_model.store.transactions import failed_on, transaction_notes
+from learnetcd.view_model.store.versions import (
+    Version,
+    latest_version,
 )
 
 MAX_ARROWS = 3
@@ -72,7 +64,7 @@ class ClientActivityDrawing:
 
     def _draw_surprises(self) -> None:
         row = self._client.row_id
-        for revision, label in surprising_writes(self._run, self._client).items():
+        for revision, label in self._run.surprising_writes(self._client).items():
             if revision >= self._axis.first:
                 id_ = f"{row} wrote {revision}"
                 column = self._axis.column(revision)
@@ -85,7 +77,7 @@ class ClientActivityDrawing:
         card = build_client_card(self._run, client)
         if card.tone == "bad":
             self._add_evidence_against_belief()
-        faults = client_fault_notes(self._run.context.world, client.name)
+        faults = [Text(client.fault, "bad")] if client.fault else []
         # Make room at the end, so that a transaction keeps its `if` line.
         notes = (*self._notes[-MAX_NOTES:][: MAX_NOTES - len(faults)], *faults)
         evidence = tuple(self._evidence)
@@ -106,18 +98,18 @@ class ClientActivityDrawing:
 
     def _draw_request(self, exchange: Exchange) -> None:
         run = self._run
-        outcome = exchange.record.outcome
-        is_new = run.is_new(exchange)
+        outcome = exchange.outcome
+        is_new = exchange.is_new
         if exchange.kind == "read" and is_new:
             self._draw_read_outline(exchange)
         if outcome == "pending" and exchange.kind != "transaction":
-            waiting = Text(f"waiting for S{exchange.record.member}", "muted")
+            waiting = Text(f"waiting for S{exchange.member}", "muted")
             self._notes += [*_request_notes(exchange, "active"), waiting]
         elif outcome == "unknown" or (outcome == "refused" and not exchange.seen):
             self._notes += _request_notes(exchange, "plain")
             self._draw_failure(exchange)
-        elif isinstance(exchange.message, TxnRequest):
-            self._draw_transaction(exchange, exchange.message)
+        elif exchange.transaction:
+            self._draw_transaction(exchange, exchange.transaction)
         elif exchange.kind == "read" and is_new:
             self._draw_read(exchange)
         elif update := beliefs.find_lost_update(run.store, self._client):
@@ -129,11 +121,11 @@ class ClientActivityDrawing:
     def _draw_read(self, read: Exchange) -> None:
         """Point from what was read to the client, and name the member if it is behind."""
         store = self._run.store
-        label: str = with_locality("read", read.record.request)
+        label = "local read" if read.is_local else "read"
         tone: Tone = "active"
         if not read.requested_revision and read.revision < store.revision:
-            label = f"{label} from S{read.record.member}"
-            self._evidence.append(f"member {read.record.member}")
+            label = f"{label} from S{read.member}"
+            self._evidence.append(f"member {read.member}")
             if any(beliefs.is_superseded(store, version) for version in read.seen):
                 tone = "bad"
         self._draw_arrows(read.seen, label, tone, is_outgoing=False)
@@ -142,7 +134,7 @@ class ClientActivityDrawing:
             past = [old for old in versions if old.revision <= read.requested_revision]
             self._evidence += [old.id for old in past[:1] if old.value is None]
 
-    def _draw_transaction(self, exchange: Exchange, txn: TxnRequest) -> None:
+    def _draw_transaction(self, exchange: Exchange, txn: Transaction) -> None:
         """Spell out a transaction that is new, the latest to fail, or the cause of that failure."""
         run = self._run
         latest = run.exchanges[-1]
@@ -150,11 +142,7 @@ class ClientActivityDrawing:
         has_won = any(version.id in reasons for version in exchange.written)
         has_lost = exchange == latest and not exchange.written
         is_current = latest.revision == run.store.revision  # nothing has expired since
-        if (
-            run.is_new(exchange)
-            or exchange.record.is_open
-            or (is_current and (has_won or has_lost))
-        ):
+        if exchange.is_new or exchange.is_open or (is_current and (has_won or has_lost)):
             self._evidence += [version.id for version in failed_on(run, exchange)]
             self._notes += transaction_notes(run, exchange, txn)
 
@@ -162,8 +150,8 @@ class ClientActivityDrawing:
         """Point at what a write changed, unless an arrow already takes that change to a watcher."""
         run = self._run
         watches = (client.watch for client in run.clients if client.watch)
-        delivered = {event.revision for watch in watches for event in run.new_events(watch)}
-        has_changed = bool(getattr(write.response, "deleted", 0)) or bool(write.written)
+        delivered = {event.revision for watch in watches for event in watch.new_events}
+        has_changed = write.deleted or write.written
         if has_changed and write.revision not in delivered:
             lock = beliefs.last_acquired_lock(run.store, self._client)
             tone: Tone = "bad" if lock and not lock.is_held else "active"
@@ -187,15 +175,16 @@ class ClientActivityDrawing:
             self._draw_failure(watch)
             return
         run = self._run
-        record = watch.record
+        is_member_up = watch.member in run.revisions
+        is_closed = self._client.is_program and is_member_up and not watch.is_watching
         last_seen = beliefs.last_seen_revision(watch)
         if watch.is_compacted:
             self._draw_failure(watch)
             self._draw_cursor(watch, last_seen, "bad")
-        elif record.outcome == "told" or self._is_closed_by_program(watch):  # "told": once, in v2
+        elif watch.outcome == "told" or is_closed:  # "told": once, in v2
             self._notes.append(Text("watch ended", "muted"))
             self._draw_cursor(watch, last_seen, "muted")
-        elif not (record.watches and run.context.world.alive(record.member)):
+        elif not (watch.is_watching and is_member_up):
             self._notes.append(Text("✕ disconnected", "bad"))
             self._draw_cursor(watch, last_seen, "bad")
         elif beliefs.find_rolled_back_revision(run, self._client):
@@ -203,25 +192,18 @@ class ClientActivityDrawing:
         else:
             self._draw_open_watch(watch)
 
-    def _is_closed_by_program(self, watch: Exchange) -> bool:
-        world = self._run.context.world
-        record = watch.record
-        is_program = record.client in world.clients.states
-        return is_program and not record.watches and world.alive(record.member)
-
     def _draw_open_watch(self, watch: Exchange) -> None:
         """Draw a connected watch, which has normally come as far as its member's store."""
         run = self._run
-        member = watch.record.member
+        member = watch.member
         status = Text(f"watching on S{member}", "muted")
-        is_v2 = watch.message is None
-        if is_v2 and watch.seen and watch.requested_revision:
+        if watch.is_v2 and watch.seen and watch.requested_revision:
             # A v2 stream that starts in the past gets one event, and then falls behind.
             reached = beliefs.last_seen_revision(watch)
-        elif run.context.world.clients.is_blocked(watch.record.request_id):
+        elif watch.is_blocked:
             reached = beliefs.last_seen_revision(watch)
         else:
-            reached = revision_of(run.context.world.member(member), run.store)
+            reached = run.revisions[member]
             if reached < run.store.revision:
                 status = Text(f"S{member} is behind")
         if watch is self._client.exchanges[-1]:
@@ -234,7 +216,7 @@ class ClientActivityDrawing:
         column = self._axis.column(reached)
         self.parts.append(Line(f"{row} watch", row, _ROW_HEAD, column, tone, is_cursor=True))
         self._draw_markers(watch, reached, tone)
-        self._draw_arrows(self._run.new_events(watch), label="", is_outgoing=False)
+        self._draw_arrows(watch.new_events, label="", is_outgoing=False)
 
     def _draw_markers(self, watch: Exchange, reached: int, tone: Tone) -> None:
         """Mark what a client's watches have received and missed, and where one was resumed."""
@@ -269,7 +251,7 @@ class ClientActivityDrawing:
         if exchange.is_compacted and exchange.kind != "other":
             note = Text(f"✕ {store.unit} {exchange.requested_revision} is gone", style="refusal")
             self._evidence.append(GONE)
-        elif exchange.record.outcome == "unknown":
+        elif exchange.outcome == "unknown":
             note = Text("? outcome unknown", "bad")
         else:
             note = Text(f"✕ {exchange.error or 'rejected'}", style="refusal")
@@ -302,22 +284,7 @@ def _received_revisions(client: StoreClient) -> list[int]:
 
 def _request_notes(exchange: Exchange, tone: Tone) -> list[Text]:
     """A request, after its conditions if it is a conditional v2 write."""
-    request = exchange.record.request
     note = Text(exchange.text, tone, "code")
-    conditions = _v2_conditions(request) if isinstance(request, KeyRequest) else []
-    if not conditions:
+    if not exchange.conditions:
         return [note]
-    return [Text(Label("if ", join_labels(conditions, " and ")), tone, "code"), note]
-
-
-def _v2_conditions(request: KeyRequest) -> list[str]:
-    conditions: list[str] = []
-    if request.prev_value:
-        conditions.append(Label("value=", value_text(text_to_bytes(request.prev_value))))
-    if request.prev_index:
-        conditions.append(f"index={request.prev_index}")
-    if request.prev_exist:
-        conditions.append("it exists")
-    elif request.prev_exist is not None:
-        conditions.append("it is new")
-    return conditions
+    return [Text(Label("if ", join_labels(exchange.conditions, " and ")), tone, "code"), note]
