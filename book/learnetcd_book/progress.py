@@ -15,7 +15,7 @@ from learnetcd_lessons.checks.exercise import Exercise, Predict
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_number, chapters
 from learnetcd_lessons.content.chapter.ids import all_ids, predecessor_of
 from learnetcd_lessons.content.chapter.programs import fold_note, method_exercises
-from learnetcd_lessons.content.course import INSIDE_ROUTE
+from learnetcd_lessons.content.course import INSIDE_ROUTE, reading_order
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, QUIZ_FILE
 from learnetcd_lessons.old_files import second_edition
 from learnetcd_lessons.terminal.pages import correct_letter
@@ -52,7 +52,7 @@ def script(*, has_python: bool) -> str:
     """Return the script with its data. Without Python, only the evening's questions count."""
     tracks = {"evening": evening_pages(has_python=has_python)}
     if has_python:
-        tracks["chapters"] = [chapter_page(chapter) for chapter in chapters()]
+        tracks["chapters"] = [chapter_page(chapter) for chapter in reading_order()]
         tracks["incidents"] = [
             Page(f"scenes/{name}.html", f"incident {number}", [name])
             for number, name in enumerate(INCIDENTS, 1)

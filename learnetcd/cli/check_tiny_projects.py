@@ -1,6 +1,6 @@
-"""The two projects on a copy's v3 store: `learnetcd check tiny --scenario sorting` and `index`.
+"""The projects that the TUI cannot step: `sorting`, `index` and `learners`.
 
-Both call the store directly, and first require that it still responds as etcd's does.
+The first two call the v3 store directly, and first require that it still responds as etcd's does.
 """
 
 from collections.abc import Callable
@@ -11,6 +11,7 @@ from textwrap import fill
 from time import process_time
 from typing import Any
 
+from learnetcd.checks.tiny import editions, learners
 from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
 from learnetcd.cli.check_tiny_v3 import check_store, quoted
 from learnetcd.errors import UserError
@@ -32,16 +33,21 @@ KEYS = 1000
 WRITES = 2500
 SPEEDUP = 10
 """How many times as fast as the released store an index must be."""
+LEARNERS_PASS = (
+    "Your learner receives the log, and counts for nothing until it is promoted. Not tested: "
+    "removing a member while there is a learner, and a promotion that is sent to a follower."
+)
 
 
 def check(folder: Path, name: str) -> int:
     """Print the verdict on a project, and return the exit code."""
-    if not (folder / "v3").is_dir():
-        raise UserError(f"{folder} has no v3/, which the project {name} changes.")
-    if code := check_store(folder):
+    part = "cluster" if name == "learners" else "v3"
+    if not (folder / part).is_dir():
+        raise UserError(f"{folder} has no {part}/, which the project {name} changes.")
+    if part == "v3" and (code := check_store(folder)):
         return code
     with handling_breakpoints(lambda _frame: None):
-        return STORE_PROJECTS[name](folder)
+        return CHECKS[name](folder)
 
 
 def check_sorting(folder: Path) -> int:
@@ -99,6 +105,14 @@ def check_index(folder: Path) -> int:
     return 0 if speedup >= SPEEDUP else 1
 
 
+def check_learners(folder: Path) -> int:
+    """Add a learner to a simulated cluster, and promote it."""
+    with reporting_endless_loops(folder):
+        mistake = learners.find_mistake(editions.load(folder))
+    print(fill(f"Learners do not work yet. {mistake}" if mistake else LEARNERS_PASS, 79))
+    return 1 if mistake else 0
+
+
 def _time_requests(code: Implementation) -> tuple[float, list[tuple[str, int]]]:
     """Return the CPU time, and the versions that were read."""
     store, api, random = code.store(), code.api, Random(0)
@@ -113,4 +127,8 @@ def _time_requests(code: Implementation) -> tuple[float, list[tuple[str, int]]]:
     return seconds, [(kv.value, kv.mod_revision) for one in responses for kv in one.results[0].kvs]
 
 
-STORE_PROJECTS: dict[str, Callable[[Path], int]] = {"sorting": check_sorting, "index": check_index}
+CHECKS: dict[str, Callable[[Path], int]] = {
+    "sorting": check_sorting,
+    "index": check_index,
+    "learners": check_learners,
+}

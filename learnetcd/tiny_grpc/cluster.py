@@ -13,6 +13,7 @@ STATUS_OF_ERROR = {
     300: errors.TIMEOUT,
     404: errors.MEMBER_NOT_FOUND,
     409: errors.PEER_URLS_EXIST,
+    412: errors.LEARNER_NOT_READY,
     500: errors.UNHEALTHY,
 }
 """By the code of an `EtcdError`, which is an HTTP status if a change is refused."""
@@ -33,22 +34,38 @@ class Ids:
 class Cluster:
     """The members, as one of them knows them."""
 
-    def __init__(self, member: Any, members: Any, error: Any, ids: Ids) -> None:  # noqa: ANN401 (a copy's)
+    def __init__(
+        self,
+        member: Any,  # noqa: ANN401 (a copy's)
+        members: Any,  # noqa: ANN401
+        error: Any,  # noqa: ANN401
+        ids: Ids,
+        *,
+        allows_learners: bool = True,
+    ) -> None:
         """`members` is the module, and `error` is the class `EtcdError`."""
         self._member = member
         self._members = members
         self._error = error
         self._ids = ids
+        # Only a copy can have learners, which are one of the course's projects.
+        self._has_learners = allows_learners and hasattr(members, "promote")
 
     async def respond(self, request: Message, header: ResponseHeader) -> Message:
         """List the members, after any change that the request asks for."""
         member, members = self._member, self._members
         try:
             match request:
-                case cluster.MemberAddRequest(isLearner=True):
+                case cluster.MemberAddRequest(isLearner=True) if not self._has_learners:
                     raise translation.unsupported("MemberAddRequest.isLearner")
+                case cluster.MemberPromoteRequest() if not self._has_learners:
+                    raise translation.unsupported("Cluster/MemberPromote")
+                case cluster.MemberPromoteRequest():
+                    await members.promote(member, self._ids.from_number(request.ID))
+                    return cluster.MemberPromoteResponse(header, self._list())
                 case cluster.MemberAddRequest():
-                    added = await members.add(member, _only_url(request.peerURLs))
+                    options = {"is_learner": True} if request.isLearner else {}
+                    added = await members.add(member, _only_url(request.peerURLs), **options)
                     return cluster.MemberAddResponse(header, self._describe(added), self._list())
                 case cluster.MemberUpdateRequest():
                     member_id = self._ids.from_number(request.ID)
@@ -70,7 +87,8 @@ class Cluster:
     def _describe(self, member_id: str) -> cluster.Member:
         body = self._members.render_member(self._member, member_id)
         urls = tuple(body["peerURLs"]), tuple(body["clientURLs"])
-        return cluster.Member(self._ids.to_number(member_id), body["name"], *urls)
+        is_learner = bool(body.get("isLearner"))
+        return cluster.Member(self._ids.to_number(member_id), body["name"], *urls, is_learner)
 
 
 def _only_url(urls: tuple[str, ...]) -> str:

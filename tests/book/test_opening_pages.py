@@ -2,7 +2,7 @@
 
 import pytest
 
-from learnetcd_book.chapter_page import chapter_page, unnumbered_page
+from learnetcd_book.chapter_page import unnumbered_page
 from learnetcd_lessons.content.endings import ETCDCTL, KUBECTL
 from learnetcd_lessons.content.unnumbered import HOUR, OPENING_PAGES
 
@@ -21,7 +21,7 @@ def test_the_hour_saves_no_answer():
 def test_each_ending_says_how_to_continue_with_the_readers_code():
     pages = {
         ETCDCTL: unnumbered_page(ETCDCTL.page, has_lab=True),
-        KUBECTL: chapter_page(KUBECTL.page, has_lab=True),
+        KUBECTL: unnumbered_page(KUBECTL.page, has_lab=True),
     }
     for ending, page in pages.items():
         assert f"$ {ending.run_command}" in page

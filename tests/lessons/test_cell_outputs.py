@@ -13,7 +13,7 @@ from learnetcd.views.figures.canvas.figure import Figure
 from learnetcd_book.notebook_lab import browser_cell, join_lines
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell
-from learnetcd_lessons.content.unnumbered import PAGES, tutorial_after
+from learnetcd_lessons.content.unnumbered import FINALE, PAGES, tutorial_after
 from learnetcd_lessons.jupyter import notebook, plots
 from learnetcd_lessons.jupyter.cell_output import CellOutput
 from learnetcd_lessons.jupyter.cells import Lesson
@@ -137,7 +137,7 @@ def test_a_recorded_run_is_never_a_verdict_on_the_readers_code(name):
 
 def test_without_kubernetes_its_cells_show_a_recording_and_say_so(monkeypatch):
     monkeypatch.setenv("PATH", "")
-    cells = [c for c in output.code_cells(chapter_by_number(20)) if ".kubernetes(" in c.code]
+    cells = [c for c in output.code_cells(FINALE.subfolder()) if ".kubernetes(" in c.code]
     failover, bug = (each.text for each in run_cells(cells, lesson=Lesson(20)).values())
     assert failover.startswith(RECORDED)
     assert failover.count("Pending") == 3

@@ -6,7 +6,6 @@ import re
 import pytest
 
 from learnetcd.cli import main
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import PROJECTS
 from learnetcd.util.edits import passed_projects, record_project
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id, parse_id
@@ -55,10 +54,11 @@ def test_the_readme_and_the_page_show_the_learners_code(program, capsys):
     (program / KUBECTL.marker).touch()
     record_project(program, "pre-vote", has_passed=True)
     out = printed(capsys, "finish")
-    assert "You wrote 1 of its 11 key methods." in " ".join(out.split())
+    assert f"You wrote 1 of its {len(my_etcd.methods())} key methods." in " ".join(out.split())
     assert "✓ pre-vote\n" in out
-    assert all(f"--scenario {name}\n" in out for name in PROJECTS.keys() - {"pre-vote"})
-    for offer in ("lesson 18", "lesson store", "--scenario sorting"):
+    assert all(f"--scenario {name}\n" in out for name in ("index", "learners"))
+    assert "--scenario ttl" not in out
+    for offer in ("lesson 18", "lesson store", "--scenario index"):
         assert f"{offer}\n" in out
     assert max(map(len, out.splitlines())) <= 80
     readme = (program / "README.md").read_text()
@@ -68,7 +68,7 @@ def test_the_readme_and_the_page_show_the_learners_code(program, capsys):
         assert row in readme
     page = (program / "kubectl.html").read_text()
     assert "my_verdict" in page
-    for words in ("A recorded Kubernetes", "I wrote 1 of its 11", "learnetcd course", "Press Next"):
+    for words in ("A recorded Kubernetes", "I wrote 1 of its", "learnetcd course", "Press Next"):
         assert words in page
     script = json.loads(re.search(r"^stage.show\((.*)\);$", page, re.M)[1])
     codes = [beat["code"] for beat in script["beats"]]

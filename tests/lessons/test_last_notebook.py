@@ -4,22 +4,24 @@ import json
 import re
 from dataclasses import replace
 from textwrap import indent
+from types import SimpleNamespace
 
 import pytest
 
+from learnetcd import TinyCluster
 from learnetcd.errors import UserError
 from learnetcd.util import platforms
 from learnetcd_lessons.cli import attack
 from learnetcd_lessons.content.course import MAIN_ROUTE, estimate_minutes
 from learnetcd_lessons.content.definitions import source_text
-from learnetcd_lessons.content.unnumbered import FAULT_TEST
+from learnetcd_lessons.content.unnumbered import FAULT_TEST, FINALE
 from learnetcd_lessons.fault_test.history import Change, History, Operation
 from learnetcd_lessons.fault_test.mutants import mutant
 from learnetcd_lessons.jupyter.notebook_file import NotebookFile
 from learnetcd_lessons.terminal.cell_runner import run_cells
 from learnetcd_lessons.terminal.output import code_cells, stored_outputs
 from tests.fault_test.programs import MUTANTS, run_without_clusters
-from tests.tiny_stepper.projects import ALL_PROJECTS, copy_of
+from tests.tiny_stepper.projects import PRE_VOTE_WITH_ROLE, copy_of
 
 
 @pytest.fixture(scope="module")
@@ -121,12 +123,11 @@ def test_a_method_can_be_pasted_between_the_quotes_of_each_example(run):
     assert pasted in (copy / "wal.py").read_text("utf-8")
 
 
-def test_each_projects_cell_shows_its_reward(tmp_path):
-    cells = code_cells(FAULT_TEST.subfolder())[-3:]
-    ttl, pre_vote, read_index = run_cells(cells, my_etcd=copy_of(tmp_path, ALL_PROJECTS)).values()
-    assert ttl.text.endswith(": ['web']")
-    assert pre_vote.text.count("becomes the leader") == 1
-    assert "added 0 entries" in read_index.text
+def test_the_cell_of_the_project_pre_vote_shows_its_reward(tmp_path):
+    copy = copy_of(tmp_path, PRE_VOTE_WITH_ROLE)
+    lesson = SimpleNamespace(my_cluster=lambda: TinyCluster(copy))
+    (output,) = run_cells(code_cells(FINALE.subfolder())[-1:], lesson=lesson).values()
+    assert output.text.count("becomes the leader") == 1
 
 
 def test_the_command_offers_each_of_the_pages_mutants(run):
@@ -135,6 +136,6 @@ def test_the_command_offers_each_of_the_pages_mutants(run):
     assert copies == set(attack.MUTANTS)
 
 
-def test_it_ends_a_part_of_at_most_twenty_hours():
-    assert MAIN_ROUTE.pages()[-1] is FAULT_TEST
+def test_the_finale_ends_a_part_of_at_most_twenty_hours():
+    assert MAIN_ROUTE.pages()[-1] is FINALE
     assert sum(map(estimate_minutes, MAIN_ROUTE.pages())) <= 20 * 60

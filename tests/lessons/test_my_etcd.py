@@ -206,19 +206,21 @@ def test_an_update_brings_an_answer_into_the_program_and_its_notebook(lesson_fol
 def test_a_chapter_that_was_finished_without_methods_stays_finished(
     number, exercises, lesson_folder
 ):
+    stored = {f"{number}.{suffix}": {"done": True} for suffix in [*range(1, exercises + 1), "quiz"]}
+    folder.write(lesson_folder / folder.PROGRESS_FILE, json.dumps(stored | {"edition": 2}))
     progress = Progress.read(lesson_folder)
-    for suffix in [*range(1, exercises + 1), "quiz"]:
-        progress.for_exercise(f"{number}.{suffix}").done = True  # as earlier versions stored it
     assert "is complete" in contents.checklist(chapter_by_number(number), progress)
 
 
-def test_next_leads_through_the_four_notebooks(lesson_folder):
+def test_next_leads_through_the_build_alongs(lesson_folder):
     progress = Progress.read(lesson_folder)
     visits = []
     while (id_ := progress.next_id()) != "13.quiz":
-        visits += [(name, id_) for name in re.findall(r"\d\da", messages.next_step_text(progress))]
+        step = messages.next_step_text(progress)
+        names = re.findall(r"lesson (server|wal|member|faults|kubectl)\b", step)
+        visits += [f"{name} {id_.partition('.')[0]}" for name in names]
         progress.for_exercise(id_).skipped = True
-    assert visits == [("02a", "3.1"), ("06a", "6.5"), ("08a", "8.7"), ("12a", "13.2")]
+    assert [*dict.fromkeys(visits)] == ["server 4", "wal 6", "member 8", "faults 15", "kubectl 13"]
 
 
 def test_a_section_includes_its_subsections(capsys):

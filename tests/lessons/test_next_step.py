@@ -7,6 +7,7 @@ from learnetcd.tiny.v3 import store
 from learnetcd.util.edits import FOLDER, RAN_KUBERNETES_FILE
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id, name_of, parse_id
+from learnetcd_lessons.content.chapter.programs import method_exercises
 from learnetcd_lessons.content.endings import ETCDCTL, FINISH, KUBECTL
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.grader_process import grade_in_process
@@ -69,10 +70,13 @@ def test_methods_lead_to_methods_and_then_to_the_endings(home, path):
         assert folder.path_of(home, last).name in text
         assert f"learnetcd lesson check {name_of(last)}" in text
         progress.add_result(last, PASSED)
-    assert " ".join(steps) == (
-        "commit recover append safe_commit loop range txn poll log_compact store_compact "
-        "etcdctl revoke kubectl"
-    )
+    methods = {each.name: chapter.number for each, chapter in method_exercises().items()}
+    early = [name for name, number in methods.items() if number <= 12 and name != "vote"]
+    late = [name for name, number in methods.items() if number > 12]
+    etcdctl = steps.index("etcdctl")
+    assert {exercise_by_id(parse_id(name))[1].name for name in steps[:etcdctl]} == set(early)
+    assert len(steps[etcdctl + 1 : -1]) == len(late)
+    assert steps[-1] == "kubectl"
     assert progress.next_ending() is FINISH
 
 
@@ -118,7 +122,7 @@ def test_a_notebook_names_the_milestone_and_the_next_step(home):
     path = folder.path_of(home, parse_id("txn"))
     exec(compile(path.read_text(), str(path), "exec"), namespace)
     text = Lesson(10, home).check("txn", namespace["txn"]).text
-    assert "1 of 11 methods are yours." in text
+    assert f"1 of {len(my_etcd.methods())} methods are yours." in text
     assert f"Next: {ETCDCTL.title}, in {ETCDCTL.page.file_name}." in text
 
 
@@ -187,7 +191,7 @@ def test_reset_all_starts_again_and_loses_nothing(home, capsys):
     (home / "my_etcd/notes.py").write_text("# mine")
     module = (home / "my_etcd/v3/store.py").read_text()
     assert len(printed(capsys, "reset", "--all").splitlines()) < 10
-    assert "0 of 11 methods" in printed(capsys)
+    assert f"0 of {len(my_etcd.methods())} methods" in printed(capsys)
     assert (home / "my_etcd.before/notes.py").read_text() == "# mine"
     assert (home / "my_etcd.before/v3/store.py").read_text() == module
     assert folder.path_of(home, parse_id("txn")).with_suffix(".py.before").read_text() == answer

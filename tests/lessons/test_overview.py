@@ -9,13 +9,14 @@ from learnetcd.cli import main
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import course
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters, exercise_or_none
-from learnetcd_lessons.content.endings import ETCDCTL, KUBECTL
+from learnetcd_lessons.content.endings import ETCDCTL, FINISH, KUBECTL, STEP_COMMAND
 from learnetcd_lessons.content.unnumbered import PAGES
 from learnetcd_lessons.fault_test import PASSED_FILE
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import contents
 from learnetcd_lessons.terminal import messages, overview
+from learnetcd_lessons.terminal.etcd_map import draw_map
 
 PASSED = ExerciseResult(True, "")
 
@@ -32,20 +33,30 @@ def printed(capsys, *words: str) -> str:
     return capsys.readouterr().out
 
 
-def test_every_step_of_the_course_fits_on_one_screen_and_both_endings_come_up(progress, capsys):
-    screen = printed(capsys)
-    assert all(chapter.title in screen for chapter in chapters())
-    height = len(overview.format_overview(progress).split("\n"))
+def test_every_step_of_the_course_fits_on_one_screen_and_both_endings_come_up(progress):
+    assert all(chapter.title in overview.format_overview(None) for chapter in chapters())
     endings = []
     while id_ := progress.next_id():
-        step = messages.next_step_text(progress).split("\n")
-        assert height + len(step) < 24, "the prompt needs a line, too"
-        assert max(map(len, step)) <= 80
+        screen = f"{overview.format_overview(progress)}\n{messages.next_step_text(progress)}"
+        assert len(screen.split("\n")) < 24, "the prompt needs a line, too"
+        assert max(map(len, screen.split("\n"))) <= 80
         if ending := progress.next_ending():
             endings.append((ending, id_.partition(".")[0]))
+            progress.skipped_endings.add(ending.name)
+        else:
+            progress.add_result(id_, PASSED)
+    assert endings == [(ETCDCTL, "15"), (KUBECTL, "13"), (FINISH, "13")]
+
+
+def test_without_kubernetes_the_recording_ends_the_main_path(progress, monkeypatch):
+    monkeypatch.setattr(messages, "has_kubernetes", lambda: False)
+    for id_ in course.PATHS["main"].ids():
         progress.add_result(id_, PASSED)
-    assert endings == [(ETCDCTL, "13"), (KUBECTL, "21")]
-    assert max(map(len, (screen + overview.format_overview(progress)).split("\n"))) <= 80
+    step = messages.next_step_text(progress)
+    assert STEP_COMMAND in step
+    assert FINISH.run_command in step
+    folder.write(progress.folder / "my_etcd" / FINISH.marker, "")
+    assert progress.next_ending() is None
 
 
 def test_the_overview_counts_the_methods_that_are_in_my_etcd(progress, capsys):
@@ -54,11 +65,16 @@ def test_the_overview_counts_the_methods_that_are_in_my_etcd(progress, capsys):
     progress.record("3.6", PASSED)
     screen = printed(capsys)
     assert f"1 of {len(my_etcd.methods())} methods are yours.\n" in screen
-    assert "Next: Commit on a majority [commit]" in screen
-    assert "3 Leader election 1/5" in screen
+    assert "✓ handle_vote_request" in screen
+    assert all(f" {method.function} " in screen for method in my_etcd.methods().values())
+    following = exercise_or_none(Progress.read(progress.folder).next_id())
+    assert f"▸ {following.function} " in screen
+    assert draw_map(progress) in screen
+    assert draw_map(progress) in contents.course_contents(progress)
 
 
-def test_the_methods_alone_lead_to_both_endings_in_every_front_end(progress, capsys):
+def test_the_methods_alone_lead_to_both_endings_in_every_front_end(progress, capsys, monkeypatch):
+    monkeypatch.setattr(messages, "has_kubernetes", lambda: True)
     for ending in (ETCDCTL, KUBECTL):
         for id_ in ending.method_ids():
             if not progress.for_exercise(id_).done:

@@ -2,6 +2,7 @@
 
 import json
 import re
+from itertools import pairwise
 
 import pytest
 
@@ -10,12 +11,12 @@ from learnetcd_book import indexes
 from learnetcd_lessons.content import course
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.offers import offer_after
-from learnetcd_lessons.content.unnumbered import FAULT_TEST, PAGES
-from learnetcd_lessons.jupyter import contents, notebook
+from learnetcd_lessons.content.unnumbered import FINALE, PAGES
+from learnetcd_lessons.jupyter import contents, layout, notebook
 from learnetcd_lessons.terminal import menu, messages, overview
 
 OFFERS = {
-    "12a": [13, 17, 22],
+    "15a": [13, 17, 22],
     "16": [19, 17, 22],
     "18": [19, 22, 13],
     "21": [22, 17],
@@ -41,7 +42,8 @@ def test_the_sidebar_has_each_part_with_its_pages_in_order():
     slugs = re.findall(r"^(?:Build it: .* <)?(\d\w+)>?$", text, re.M)
     tutorials = [page for page in PAGES.values() if page.after]
     assert text.count("Build it") == len(tutorials)
-    assert slugs == sorted(page.slug for page in (*chapters(), *tutorials))
+    assert slugs == [page.slug for route in course.ROUTES for page in route.pages()]
+    assert sorted(slugs) == sorted(page.slug for page in (*chapters(), *tutorials))
 
 
 def test_a_new_chapter_is_listed_before_it_has_a_part(monkeypatch):
@@ -56,11 +58,29 @@ def test_only_the_last_page_of_a_part_makes_an_offer():
 
 @pytest.mark.parametrize("label", OFFERS)
 def test_the_terminal_and_the_notebook_offer_the_same_parts(label):
-    page = FAULT_TEST if label == "12a" else chapter_by_number(int(label))
+    page = FINALE if label == "15a" else chapter_by_number(int(label))
     _, _, text = messages.chapter_text(page, None).partition("## After this part")
     assert [*map(int, re.findall(r"learnetcd\s+lesson\s+(\d+)", text))] == OFFERS[label]
     links = re.findall(r"\]\((\w+)\.ipynb\)", json.dumps(notebook.next_step_cells(page)))
     assert links == [chapter_by_number(number).slug for number in OFFERS[label]]
+
+
+def test_next_leads_along_the_main_path_to_kubectl():
+    pages = course.MAIN_ROUTE.pages()
+    labels = [page.slug.partition("_")[0] for page in pages]
+    assert " ".join(labels) == "01 02 03 03a 04 05 06 06a 07 08 08a 09 10 11 12 12a 15 15a"
+    for page, following in pairwise(pages):
+        assert f"({following.slug}.ipynb)" in json.dumps(notebook.next_step_cells(page))
+    assert chapter_by_number(14).next_chapter.number == 16
+
+
+def test_a_learners_notebook_stays_in_the_folder_of_its_former_number(tmp_path):
+    page = PAGES["server"]
+    assert layout.notebook_path(tmp_path, page).name == "03a_a_server_and_a_store.ipynb"
+    old = tmp_path / "02a_a_server_and_a_store/02a_a_server_and_a_store.ipynb"
+    old.parent.mkdir()
+    old.touch()
+    assert layout.notebook_path(tmp_path, page) == old
 
 
 def test_the_overview_fits_a_small_terminal():

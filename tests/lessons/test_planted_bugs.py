@@ -20,6 +20,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.trial import try_scenario
 from learnetcd.util.edits import released_texts
 from learnetcd_lessons.content.chapter import chapter_by_number, exercise_by_id
 from learnetcd_lessons.content.planted_bugs import PLANTED_BUGS
+from learnetcd_lessons.content.unnumbered import FINALE
 from learnetcd_lessons.grading import folder, my_etcd
 from tests.support.waiting import TIMEOUT_S, wait_until
 from tests.tiny.test_v3_store import find_difference
@@ -86,7 +87,7 @@ def test_the_check_finds_a_member_that_expects_no_refused_connection(capsys):
 def test_chapter_20_plants_a_transaction_that_ignores_its_condition(capsys):
     assert main(["lesson", "plant", "blind_txn"]) == 0
     command = capsys.readouterr().out.splitlines()[-1].strip()
-    assert command in chapter_by_number(20).text("lesson.md")
+    assert command in FINALE.subfolder().text("lesson.md")
     *_, expected, actual = describe_run(find_difference(BUGGY)).splitlines()
     assert "FAILURE" in expected
     assert "SUCCESS" in actual

@@ -49,10 +49,10 @@ def test_every_output_keeps_its_lines_and_no_text_points_to_hidden_code():
 
 @pytest.mark.parametrize("size", [(80, 24), (160, 45)])
 def test_a_section_without_a_scene_gets_the_screen_until_a_key_needs_the_cluster(size):
-    session, guide = open_section(chapter_by_number(20), "One bug, seen from kubectl", None)
+    session, guide = open_section(chapter_by_number(20), "Controllers", None)
 
     async def scenario(user):
-        assert "def txn(self, request):" in user.screen
+        assert "reconciliation" in user.screen
         assert "S1" not in user.screen
         assert "Who creates them?" not in user.screen
         await user.type("1")

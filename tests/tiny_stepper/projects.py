@@ -188,3 +188,68 @@ READ_INDEX_BY_HEARTBEATS = [
 ]
 
 ALL_PROJECTS = [*TTL_BY_TASK, *PRE_VOTE_WITH_ROLE, *READ_INDEX_BY_MESSAGES]
+
+
+PROMOTE = '''async def promote(member, member_id):
+    """Make a learner a voter."""
+    member.roster.check_exists(member_id)
+    if member.raft.match_index.get(member_id, 0) < member.raft.commit_index:
+        raise RefusedError(412, "can only promote a learner member which is in sync with leader")
+    await member.membership.change("promote", member_id)
+
+
+...'''
+LEARNER_COMMANDS = """case Command("add learner", arguments=[member_id, url]):
+                self.roster.add(member_id, url)
+                return self.roster.learners.append(member_id)
+            case Command("promote", arguments=[member_id]):
+                return self.roster.promote(member_id)
+            ..."""
+FORGET_LEARNER = '''def promote(self, member_id):
+        """Let a member vote."""
+        self.learners = [each for each in self.learners if each != member_id]
+
+    ...'''
+TELL_RAFT = """learners = list(self.roster.learners)
+        voters = [each for each in self.roster.urls if each not in learners]
+        if (self.voters, self.member.raft.learners) != (voters, learners):
+            self.voters, self.member.raft.learners = voters, learners"""
+LEARNERS = [
+    ("cluster/members", "url: str) -> str:", "url: str, is_learner=False) -> str:"),
+    ("cluster/members", 'change("add",', 'change("add learner" if is_learner else "add",'),
+    ("cluster/members", "async def update(", PROMOTE),
+    ("cluster/members", "urls.keys() - {member_id}", "... - {*member.roster.learners}"),
+    (
+        "cluster/members",
+        '"id": member_id,',
+        '... "isLearner": member_id in member.roster.learners,',
+    ),
+    ("state", 'case Command("update", arguments=[member_id, url]):', LEARNER_COMMANDS),
+    (
+        "cluster/roster",
+        "removed: list[str] = field(default_factory=list)",
+        "...\n    learners: list[str] = field(default_factory=list)",
+    ),
+    ("cluster/roster", "def publish(", FORGET_LEARNER),
+    ("cluster/roster", "del self.urls[member_id]", "...\n        self.promote(member_id)"),
+    ("cluster/roster", "self.removed])", "self.removed, *self.learners])"),
+    ("cluster/roster", "self.removed = json", "self.removed, *self.learners = json"),
+    (
+        "cluster/membership",
+        "if self.voters != list(self.roster.urls):\n"
+        "            self.voters = list(self.roster.urls)",
+        TELL_RAFT,
+    ),
+    attribute("raft", "self.learners = []"),
+    ("raft", ">= self.election_timeout", "... and self.name not in self.learners"),
+    ("raft", "fromkeys(self.peers, self.log", "fromkeys(self.peers + self.learners, self.log"),
+    ("raft", "fromkeys(self.peers, 0)", "fromkeys(self.peers + self.learners, 0)"),
+    (
+        "raft",
+        "self.peers:\n            self.send_append",
+        "self.peers + self.learners:\n            self.send_append",
+    ),
+    ("raft", "*self.match_index.values()", "*map(self.match_index.get, self.peers)"),
+    ("raft", "start) for peer in self.peers", "... + self.learners"),
+    ("raft", "get(peer, 0) for peer in self.peers", "... + self.learners"),
+]

@@ -28,7 +28,7 @@ AMBIGUOUS = {"await", "channel", "event", "forward", "generation", "node", "page
 
 OTHER_SENSES = {
     "backend in 15": "",  # a load balancer's
-    "leader election in 2a": "",  # the title of chapter 3
+    "leader election in 3a": "",  # the title of chapter 3
     **{f"lock in {chapter}": "lock (mutex)" for chapter in (22, 23, 24)},
 }
 """The entry, if any, for a subject in a chapter where it means something else."""

@@ -22,8 +22,8 @@ ROUTES_TEXT = """\
 Chapter 0, “etcd in one hour”, follows one Kubernetes object through etcd. If you have only an hour,
 read that. Chapter 0a has the commands for running etcd yourself. The
 course itself begins with part I. After that, read on in order, or choose: the first page of each
-part says what it needs. Four *build-alongs*, chapters 2a, 6a, 8a and 12a, build and test a small
-etcd of your own, the *tiny edition*. You can skip them at first.
+part says what it needs. Part I ends with chapter 15, on leases, and its five *build-alongs*,
+chapters 3a, 6a, 8a, 12a and 15a, build a small etcd of your own, test it, and run Kubernetes on it.
 
 | part | chapters | with the exercises |
 |---|---|---|
@@ -98,8 +98,7 @@ def preface(example: str) -> str:
 
 
 def _row(route: Route) -> str:
-    first, *_, last = route.numbers
-    chapters = f"{first}\N{EN DASH}{last}"
+    chapters = route.spans
     if len(route.pages()) > len(route.numbers):
         chapters += ", and the build-alongs"
     time = LAB_TIME if LAB_CHAPTER in route.numbers else route.time

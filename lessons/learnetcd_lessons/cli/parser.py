@@ -31,7 +31,7 @@ _AddCommand = Callable[[str, str, Handler], Callable[..., object]]
 
 DESCRIPTION = """\
 start here:
-  learnetcd lesson             list the chapters and your progress
+  learnetcd lesson             show your progress and your next step
   learnetcd lesson start raft  create the folder `raft` for your work
   learnetcd lesson hour        tour etcd in an hour; a number opens a chapter"""
 
@@ -74,6 +74,8 @@ def run(argv: Sequence[str]) -> int:
         use_original()
     if not argv:
         return reading.show_overview()
+    if tutorial := unnumbered.BY_LABEL.get(argv[0].lstrip("0")):
+        argv = [tutorial.name, *argv[1:]]
     if argv[0].isdigit() or argv[0] in unnumbered.PAGES:
         args = build_chapter_parser(argv[0]).parse_args(argv[1:])
         return reading.show_chapter(argv[0], args)

@@ -13,6 +13,7 @@ twice as long, plus the time for each required quiz and exercise.
 from dataclasses import dataclass
 from math import ceil
 
+from learnetcd.util.text import join_with_and
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     ClientProgram,
@@ -68,22 +69,31 @@ class Route:
         return [*with_tutorials(self.chapters())]
 
     @property
+    def spans(self) -> str:
+        """Its chapters' numbers: `1 to 12 and 15`."""
+        spans = []
+        for run in consecutive_runs(self.numbers):
+            spans += [f"{run[0]} to {run[-1]}"] if len(run) > 2 else map(str, run)
+        return join_with_and(spans)
+
+    @property
     def time(self) -> str:
         """How long it takes: `20 h`."""
         return format_minutes(sum(map(estimate_minutes, self.pages())))
 
 
 MAIN_ROUTE = Route(
-    "Raft and the store",
-    tuple(range(1, 13)),
-    "This part is for everyone: it shows how etcd works, and has you build and test your own. "
+    "Your own etcd",
+    (*range(1, 13), 15),
+    "This part is for everyone: it shows how etcd works, as you build your own and run Kubernetes "
+    "on it. "
     "It needs some Python, but no knowledge of distributed systems.",
 )
 CLUSTER_ROUTE = Route(
     "Running a cluster",
-    (13, 14, 15, 16),
+    (13, 14, 16),
     "This part is for those who will set up a cluster, or write programs that rely on one. "
-    "It needs chapters 1, 3 to 6 and 10 to 12, and in places 9.",
+    "It needs chapters 1, 3 to 6 and 10 to 12, and in places 9 and 15.",
 )
 RAFT_ROUTE = Route(
     "Writing Raft",
@@ -220,6 +230,11 @@ def listed_routes() -> tuple[Route, ...]:
     return (*ROUTES, Route("Other chapters", others, "These chapters belong to no part."))
 
 
+def reading_order() -> list[Chapter]:
+    """Return all chapters, part by part. Chapter 15 follows 12, as the last of the main path."""
+    return [chapter for route in listed_routes() for chapter in route.chapters()]
+
+
 def routes_after(chapter_number: int) -> tuple[Route, ...]:
     """Return the parts that a part's last chapter offers, in order; none for any other chapter."""
     ended = next((route for route in ROUTES if route.numbers[-1] == chapter_number), None)
@@ -245,6 +260,13 @@ def estimate_minutes(
 def exercise_minutes(exercise: Exercise) -> int:
     """Estimate how long an exercise takes."""
     return MINUTES.get(type(exercise), OTHER_EXERCISE_MINUTES)
+
+
+def consecutive_runs(numbers: tuple[int, ...]) -> list[range]:
+    """Split ascending numbers wherever one is missing."""
+    firsts = [number for number in numbers if number - 1 not in numbers]
+    lasts = [number for number in numbers if number + 1 not in numbers]
+    return [range(first, last + 1) for first, last in zip(firsts, lasts, strict=True)]
 
 
 def format_minutes(minutes: int) -> str:

@@ -16,7 +16,7 @@ def offer_after(page: Chapter | UnnumberedPage, form: str = AS_LINK) -> str:
     if ended is None:
         return ""
     last = ended.numbers[-1]
-    later = [route for route in routes_after(last) if route.numbers[0] > last]
+    later = [route for route in routes_after(last) if ROUTES.index(route) > ROUTES.index(ended)]
     earlier = [_name(route, form) for route in routes_after(last) if route not in later]
     end = f"This ends the part “{ended.title}”"
     blocks = ["## After this part"]
@@ -33,7 +33,5 @@ def offer_after(page: Chapter | UnnumberedPage, form: str = AS_LINK) -> str:
 
 
 def _name(route: Route, form: str) -> str:
-    first, *_, last = route.numbers
-    numbers = f"{first} {'to' if len(route.numbers) > 2 else 'and'} {last}"
-    slug = route.chapters()[0].slug
-    return form.format(title=route.title, slug=slug, numbers=numbers, first=first)
+    first = route.chapters()[0]
+    return form.format(title=route.title, slug=first.slug, numbers=route.spans, first=first.number)

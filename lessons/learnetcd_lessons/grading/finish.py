@@ -11,27 +11,27 @@ from pathlib import Path
 from textwrap import fill
 from typing import NamedTuple
 
-from learnetcd.cli.check_tiny_projects import STORE_PROJECTS
 from learnetcd.tiny_judge.implementation import load
 from learnetcd.tiny_stepper.frontends.kubectl.comparison import find_difference
 from learnetcd.tiny_stepper.frontends.kubectl.recording import read_recording
-from learnetcd.tiny_stepper.frontends.scenarios.catalog import PROJECTS
 from learnetcd.util.edits import passed_projects
 from learnetcd_lessons.checks.exercise import LabStage
 from learnetcd_lessons.cli import store_lab
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.content.course import LAB_CHAPTER
-from learnetcd_lessons.content.endings import ETCDCTL, FINISH, KUBECTL
-from learnetcd_lessons.content.unnumbered import FAULT_TEST
+from learnetcd_lessons.content.endings import ETCDCTL, FINISH, KUBECTL, STEP_COMMAND
+from learnetcd_lessons.content.unnumbered import FINALE
 from learnetcd_lessons.grading import folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.grading.recorded_kubectl import STEP_COMMAND, render_kubectl_page
+from learnetcd_lessons.grading.recorded_kubectl import render_kubectl_page
 
 README_FILE = "README.md"
 PAGE_FILE = "kubectl.html"
 CHECK_COMMAND = f"learnetcd check tiny {OWN_FOLDER}"
 SIGNATURE = f"<!-- `{FINISH.run_command}` updates this file, unless you edit it. {{}} -->\n"
+FINAL_PROJECTS = ("pre-vote", "index", "learners")
+"""The manual has others, which are listed once they have passed."""
 PASSED, FAILED, OPEN = "passed", "failed", "not yet"
 AUTHORS: dict[my_etcd.Status, str] = {
     "answered": "me; it passed its exercise's tests",
@@ -119,7 +119,7 @@ def finish(lessons_dir: Path) -> str:
         _rows(checks),
         ["To show it to someone:", *files],
         ["Labs, in which you write whole modules from their signatures:", *_rows(_labs(progress))],
-        [f"Projects, which add a feature (see learnetcd lesson {FAULT_TEST.name}):"],
+        [f"Projects, which add what your etcd lacks (see learnetcd lesson {FINALE.name}):"],
     ]
     sections[-1] += _rows(projects)
     return "\n\n".join("\n".join(lines) for lines in sections)
@@ -131,7 +131,7 @@ def _result(has_passed: bool) -> str:
 
 def _projects(program: Path) -> Iterator[Check]:
     passed = passed_projects(program)
-    for name in (*PROJECTS, *STORE_PROJECTS):
+    for name in dict.fromkeys([*FINAL_PROJECTS, *passed]):
         yield Check(name, _result(name in passed), f"{CHECK_COMMAND} --scenario {name}")
 
 

@@ -419,7 +419,7 @@ def quiz_file_text(chapter: Chapter) -> str:
     sheet = "\n".join(
         answer_sheet.quiz_text(number, quiz)
         for number, quiz in enumerate(chapter.quizzes, 1)
-        if not chapter.is_retired(quiz)
+        if chapter.is_on_sheet(quiz)
     )
     return f"{top}# learnetcd lesson check {chapter.number}\n\n{sheet}"
 

@@ -34,8 +34,8 @@ from learnetcd_lessons.content.chapter import (
 )
 from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, method_exercises
-from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, PATHS
-from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, EXTEND, FINISH, Ending
+from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, MAIN_ROUTE, PATHS
+from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, EXTEND, FINISH, KUBECTL, Ending
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
 from learnetcd_lessons.old_files import second_edition
@@ -201,7 +201,7 @@ class Progress:
 
     def ids(self) -> list[str]:
         """Return all exercise and quiz IDs in order, starting with those of the selected path."""
-        first = PATHS[self.path].ids() if self.path in PATHS else []
+        first = PATHS.get(self.path, PATHS["main"]).ids()
         return list(dict.fromkeys([*first, *all_ids()]))
 
     def chapters(self) -> list[Chapter]:
@@ -223,7 +223,7 @@ class Progress:
         is_required = bool(after) and after in self.required_ids(chapter_by_id(after))
         has_gone_back = is_required and not isinstance(exercise_or_none(after), Method)
         is_in_lab = next_id in self._series(after)
-        is_ahead = chapter_by_id(next_id).number > EXTEND.chapter
+        is_ahead = chapter_by_id(next_id).number not in MAIN_ROUTE.numbers
         return None if has_gone_back or is_in_lab or is_ahead else EXTEND
 
     def has_reached(self, ending: Ending) -> bool:
@@ -232,12 +232,16 @@ class Progress:
 
     def _is_due(self, ending: Ending) -> bool:
         """An ending is due after its chapter, or sooner for one who writes only the methods."""
-        has_moved_on = self._has_begun(chapter_by_number(ending.chapter + 1))
+        has_moved_on = any(self._has_begun(chapter_by_number(each)) for each in ending.beyond)
+        if ending is KUBECTL and self.has_reached(FINISH):  # the recording has stood in for it
+            return False
         if self.has_reached(ending) or has_moved_on or ending.name in self.skipped_endings:
             return False
         next_id = self.next_id()
         position = chapter_by_id(next_id).number if next_id else inf
-        if position > ending.chapter and self._has_tutorials():
+        if position not in MAIN_ROUTE.numbers:
+            position = inf
+        if position > ending.chapter and self.builds_etcd():
             return True
         ids = [id_ for id_ in ending.method_ids() if can_run_here(exercise_or_none(id_))]
         is_on_the_way = chapter_by_id(ids[-1]).number <= position <= ending.chapter
@@ -254,7 +258,8 @@ class Progress:
         earlier = second_edition.required_ids(number, self.path)
         return number in self.finished_earlier and id_ not in earlier
 
-    def _has_tutorials(self) -> bool:
+    def builds_etcd(self) -> bool:
+        """Whether the learner builds an etcd, as on the main path."""
         return self.path not in PATHS or PATHS[self.path].has_tutorials
 
     def next_id(self, after: str = "") -> str | None:
@@ -295,7 +300,7 @@ class Progress:
         """Whether the learner has solved more methods than other exercises."""
         methods = {chapter.id_of(each) for each, chapter in method_exercises().items()}
         solved = {id_ for id_, state in self.by_id.items() if state.done}
-        return self._has_tutorials() and len(solved & methods) > len(solved - methods)
+        return self.builds_etcd() and len(solved & methods) > len(solved - methods)
 
     def _has_done_alternative(self, chapter: Chapter) -> bool:
         """Whether another chapter has replaced this one, which the selected path does not list."""
@@ -354,11 +359,11 @@ class Progress:
         if (
             page is None
             or page.has_exercise
-            or page is ETCDCTL.page
+            or page in (ETCDCTL.page, KUBECTL.page)
             or isinstance(exercise, Method)
         ):
             return None
-        return page if self._has_tutorials() and not self._has_begun(chapter) else None
+        return page if self.builds_etcd() and not self._has_begun(chapter) else None
 
     def solved_retired_ids(self) -> list[str]:
         """Return the solved exercises that the course no longer has."""

@@ -20,10 +20,9 @@ from learnetcd.view_model.model import Beat
 from learnetcd.views.widgets.cell_film import CellFilm, film_of
 from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script
-from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
+from learnetcd_lessons.content.endings import STEP_COMMAND
 from learnetcd_lessons.grading import my_etcd
 
-STEP_COMMAND = f"learnetcd tui --tiny {OWN_FOLDER} --scenario kubectl"
 PAGE_TITLE = "A recorded Kubernetes, replayed on my etcd"
 INTRODUCTION = (
     "I wrote {own} of its {total} key methods in the learnetcd course. "

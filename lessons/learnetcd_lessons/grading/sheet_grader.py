@@ -82,8 +82,8 @@ def grade_quizzes(chapter: Chapter, path: Path, *, is_assigned: bool = False) ->
     option_counts = [len(quiz.options) for quiz in quizzes]
     answers = answer_sheet.parse_answers(text, option_counts, {*omitted, *new})
     if is_assigned:
-        retired = {number for number, quiz in enumerate(quizzes, 1) if chapter.is_retired(quiz)}
-        omitted = retired.difference(answer_sheet.printed_questions(text))
+        spare = {number for number, quiz in enumerate(quizzes, 1) if not chapter.is_on_sheet(quiz)}
+        omitted = spare.difference(answer_sheet.printed_questions(text))
     right_count = 0
     corrections = []
     for number, (answer, quiz) in enumerate(zip(answers, quizzes, strict=True), 1):

@@ -17,6 +17,7 @@ from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.jupyter import prose, workspace
 from learnetcd_lessons.jupyter.layout import file_name, resolve_links
 from learnetcd_lessons.terminal import pages
+from learnetcd_lessons.terminal.etcd_map import draw_map
 from learnetcd_lessons.terminal.overview import describe_my_etcd
 
 LINE_BREAK = "  \n"
@@ -43,11 +44,13 @@ def index_page() -> str:
 def course_contents(progress: Progress | None) -> str:
     """List the chapters and tutorials by part, below the next step."""
     paragraphs = [f"{_next_step(progress)} {describe_my_etcd(progress)}"] if progress else []
+    if progress and progress.builds_etcd():
+        paragraphs.append(f"```text\n{draw_map(progress)}\n```")
     hour, run = unnumbered.OPENING_PAGES
     tour = f"New to etcd? Start with **{hour.link()}**. {hour.summary}"
     tour += f" After that, {run.link()} has the commands for real members."
     has_begun = progress is not None and bool(progress.by_id)
-    paragraphs.insert(1 if has_begun else 0, tour)
+    paragraphs.insert(len(paragraphs) if has_begun else 0, tour)
     line_break = LINE_BREAK if progress else "\n"  # without ticks, the rows are a list
     for route in course.listed_routes():
         rows = [
@@ -165,7 +168,7 @@ def checklist(chapter: Chapter, progress: Progress | None) -> str:
         rows.append(f"{tick} On call: {incident.title} (optional)")
     text = f"**{headline}**\n\n{LINE_BREAK.join(rows)}"
     ending = progress.next_ending() if lessons_dir else None
-    if ending and chapter.number <= ending.chapter:
+    if ending and chapter.number <= ending.chapter and chapter in course.MAIN_ROUTE.chapters():
         text += f"{LINE_BREAK}○ **{ending.title},** in “{ending.page.title}”"
     return text
 

@@ -1,8 +1,8 @@
 """Where each notebook is in a learner's folder, and how the notebooks link to each other.
 
     00_contents.ipynb
-    02_the_architecture_of_etcd/02_the_architecture_of_etcd.ipynb
-    02a_a_server_and_a_store/02a_a_server_and_a_store.ipynb
+    03_leader_election/03_leader_election.ipynb
+    03a_a_server_and_a_store/03a_a_server_and_a_store.ipynb
 
 JupyterLab lists folders before files, so a tutorial needs a folder to appear between its chapters.
 One that is already at the top stays there.
@@ -36,6 +36,10 @@ def notebook_path(lessons_dir: Path, page: Chapter | UnnumberedPage) -> Path:
     """Return where a notebook is, or will be written."""
     if isinstance(page, Chapter):
         return folder.chapter_dir(lessons_dir, page) / file_name(page)
+    if page.former_slug:  # a learner's notebook stays where it is
+        name = f"{page.former_slug}.ipynb"
+        if former := min([*lessons_dir.glob(f"*/{name}"), *lessons_dir.glob(name)], default=None):
+            return former
     at_top = lessons_dir / page.file_name
     in_folder = lessons_dir / page.slug / page.file_name
     if page in IN_SEQUENCE and not in_folder.exists():  # the learner may have renamed its folder

@@ -36,7 +36,7 @@ from learnetcd_lessons.content.chapter import (
     title_of,
 )
 from learnetcd_lessons.content.course import INSIDE_ROUTE
-from learnetcd_lessons.content.endings import FINISH, Ending
+from learnetcd_lessons.content.endings import FINISH, KUBECTL, STEP_COMMAND, Ending, has_kubernetes
 from learnetcd_lessons.content.offers import AS_COMMAND, offer_after
 from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.folder import (
@@ -118,10 +118,15 @@ def next_step_in_notebook(progress: Progress, after: str) -> str:
 
 def _ending_step(ending: Ending) -> str:
     can_run = platforms.IS_UNIX or not ending.needs_unix
-    commands = {ending.run_command: ending.purpose} if can_run else {}
-    notebook = f", or open {ending.tutorial.file_name}" if ending.tutorial else ""
+    commands = {}
     if ending.read_command:
-        commands[ending.read_command] = f"read about it{notebook}"
+        commands[ending.read_command] = "read about it"
+    if ending is KUBECTL and not has_kubernetes():
+        commands[STEP_COMMAND] = "replay a recorded kubectl"
+        commands[FINISH.run_command] = "see what you have built"
+        return _format_step(ending.title, commands)
+    if can_run:
+        commands[ending.run_command] = ending.purpose
     commands["learnetcd lesson skip"] = "go on with the course"
     return _format_step(ending.title, commands)
 
@@ -351,6 +356,10 @@ def quiz_text(chapter: Chapter, quiz: Quiz) -> str:
     options = "\n".join(f"- {letter}: {option.text}" for letter, option in lettered)
     number = chapter.quizzes.index(quiz) + 1
     instructions = f"Write the letter after `answer {number}:` in {QUIZ_FILE}."
+    if chapter.is_page:  # it has no sheet
+        instructions = "Choose one before you read on."
+    elif not chapter.is_on_sheet(quiz):
+        instructions = f"Add a line to {QUIZ_FILE}, with the letter after `answer {number}:`."
     return format_aside(f"{quiz.heading}: {quiz.question}\n\n{options}\n\n{instructions}")
 
 

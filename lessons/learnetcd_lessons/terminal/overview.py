@@ -22,14 +22,17 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER
 from learnetcd_lessons.content.course import (
+    MAIN_ROUTE,
     SUGGESTED_PATHS,
     CoursePath,
+    consecutive_runs,
     exercise_minutes,
     listed_routes,
 )
-from learnetcd_lessons.content.endings import KUBECTL
+from learnetcd_lessons.content.endings import FINISH, KUBECTL
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
+from learnetcd_lessons.terminal.etcd_map import NEXT, OURS, OWN, draw_map
 from learnetcd_lessons.terminal.messages import format_aside, optional_note
 from learnetcd_lessons.terminal.wrap import WIDTH
 
@@ -42,6 +45,35 @@ TITLE_WIDTH = 51
 
 
 def format_overview(progress: Progress | None) -> str:
+    """The map of the learner's etcd while they build it, and otherwise all chapters."""
+    if progress is None or not progress.builds_etcd():
+        return _format_chapters(progress)
+    next_id = progress.next_id()
+    current = chapter_by_id(next_id) if next_id and not progress.next_ending() else None
+    if current and current.number not in MAIN_ROUTE.numbers:
+        return _format_chapters(progress)
+    path = " ".join(_path_mark(each, current, progress) for each in MAIN_ROUTE.chapters())
+    finale = OWN if progress.has_reached(KUBECTL) or progress.has_reached(FINISH) else OURS
+    place = _chapter_cell(current, progress).strip() if current else ""
+    return "\n".join(
+        [
+            describe_my_etcd(progress),
+            draw_map(progress),
+            "",
+            f"Main path: {path} {finale}kubectl",
+            f"{place:<{COLUMN_WIDTH}}All chapters: learnetcd lesson list",
+        ]
+    )
+
+
+def _path_mark(chapter: Chapter, current: Chapter | None, progress: Progress) -> str:
+    if chapter is current:
+        return f"{NEXT}{chapter.number}"
+    mark = OURS if "." in progress_symbols(chapter, progress) else OWN
+    return f"{mark}{chapter.number}"
+
+
+def _format_chapters(progress: Progress | None) -> str:
     """The chapters in two columns, the paths, and the state of the learner's etcd."""
     cells = []
     for route in listed_routes():
@@ -152,10 +184,8 @@ def format_paths() -> str:
 
 def _format_ranges(numbers: tuple[int, ...]) -> str:
     """Format ascending numbers compactly: `1, 4, 10-14`."""
-    firsts = [number for number in numbers if number - 1 not in numbers]
-    lasts = [number for number in numbers if number + 1 not in numbers]
-    runs = zip(firsts, lasts, strict=True)
-    return ", ".join(str(first) if first == last else f"{first}-{last}" for first, last in runs)
+    runs = consecutive_runs(numbers)
+    return ", ".join(f"{run[0]}-{run[-1]}" if len(run) > 1 else str(run[0]) for run in runs)
 
 
 def format_course_path(path: CoursePath, progress: Progress | None) -> str:

@@ -9,7 +9,8 @@ import json
 from contextlib import closing
 from pathlib import Path
 
-from learnetcd_lessons.content.chapter import Chapter
+from learnetcd_lessons.content.chapter import Chapter, chapter_by_number
+from learnetcd_lessons.content.endings import has_kubernetes
 from learnetcd_lessons.content.lesson import Cell, TerminalPart
 from learnetcd_lessons.content.transcripts import terminal_blocks, typed_lines
 from learnetcd_lessons.terminal.cell_runner import run
@@ -51,14 +52,15 @@ def recorded_kubernetes(chapter: Chapter, commands: str) -> list[str]:
 
 def record_kubernetes(chapter: Chapter, cells: list[Cell]) -> None:
     """Run the cells that need Kubernetes, if it is installed, and store what they print."""
-    from learnetcd_lessons.jupyter.cells import Lesson, has_kubernetes  # it imports this module
+    from learnetcd_lessons.jupyter.cells import Lesson  # it imports this module
 
     runs = {}
     for cell in cells:
         if "lesson.kubernetes(" in cell.code and has_kubernetes():
             output = run(cell.code, {"lesson": Lesson(chapter.number)})
             _whose_methods, *runs[cell.code] = output.printed.splitlines()
-    _store(runs, Path(str(chapter.directory), KUBERNETES_FILE))
+    owner = chapter_by_number(chapter.number)  # a page's `lesson` is its owner's
+    _store(runs, Path(str(owner.directory), KUBERNETES_FILE))
 
 
 def _store(runs: dict[str, list[str]], path: Path) -> None:

@@ -33,7 +33,7 @@ class FounderIds(Ids):
 
 def v3_handler(machine: Machine, request: Request) -> Callable[..., Awaitable[None]]:
     """What serves a request below /v3/."""
-    program = Program(*machine.modules.v3_program(), ids=FounderIds())
+    program = Program(*machine.modules.v3_program(), ids=FounderIds(), allows_learners=False)
     if request.operation:
         return partial(gateway.handle, Services(machine.member, program))
     return partial(gateway.handle, _RecordedServices(machine, request, program))

@@ -389,7 +389,7 @@ SECOND_NODE = Quiz(
 
 CHAPTER = read_chapter(
     __name__,
-    summary="Follow kubectl through your etcd, write a controller and an informer, and "
+    summary="Trace Kubernetes' errors to etcd, write a controller and an informer, and "
     "recognize the ways in which etcd takes a control plane down.",
     exercises=(WHICH_WRITE, RECONCILE, INFORM),
     quizzes=(WHAT_CREATED_MEANS, SECOND_NODE, AFTER_A_RESTORE),

@@ -1,0 +1,1 @@
+"""The finale of the main path: Kubernetes on the student's etcd."""
