@@ -199,11 +199,13 @@ def test_fast_disks_only_hide_an_early_reply(results, capsys):
     assert broken_promise in capsys.readouterr().out
 
 
-def test_without_the_term_check_a_follower_commits_its_own_entries(results):
+def test_a_repair_survives_a_repeated_rejection_and_may_shorten_a_log(results):
     run = results(7)
-    assert run.printed(1).count("rejects") == 1
-    assert "S2 [1, 3, 3, 4] committed up to 4" in run.printed(1)
-    assert "S2 [1, 2, 2, 4] committed up to 4" in run.tried("unchecked_term").text
+    assert run.printed(2).count("rejects") == 3
+    assert "S2 [1, 3, 3, 4]" in run.printed(2)
+    longer = run.tried("longer_follower").text
+    assert longer.count("rejects") == 1
+    assert "S2 [1, 3, 4]" in longer
 
 
 def test_a_later_term_beats_a_longer_log():

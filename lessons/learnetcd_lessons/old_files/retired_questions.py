@@ -157,7 +157,7 @@ ON_A_MAJORITY = Quiz(
             belief="M2",
             refuted_by="fig8-on",
             because="The member with the log `1 3` could still win three votes, and overwrite it. "
-            "In a similar case with three members, a majority has the entry b, and it is "
+            "In a similar case with three members, a majority has the entry x=1, and it is "
             "overwritten anyway.",
             correction="A leader counts replicas only for entries from its own term.",
         ),
@@ -166,7 +166,7 @@ ON_A_MAJORITY = Quiz(
             belief="M2",
             refuted_by="fig8-on",
             because="Syncing it doesn't keep the member with the log `1 3` from winning. In a "
-            "similar case with three members, the entry b is durable on a majority, and is "
+            "similar case with three members, the entry x=1 is durable on a majority, and is "
             "overwritten anyway.",
             correction="No count of an earlier term's entry commits it, even on disk.",
         ),

@@ -33,6 +33,7 @@ from learnetcd_lessons.checks.exercise import (
     Wrong,
 )
 from learnetcd_lessons.checks.goals import Setback, forbid_wipe, with_guards, writes
+from learnetcd_lessons.checks.leader_calls import check_send
 from learnetcd_lessons.checks.raft_calls import check_commit
 from learnetcd_lessons.checks.run import Run
 from learnetcd_lessons.content.chapter import read_chapter
@@ -48,14 +49,17 @@ RESPONSE_OPTIONS = (
 
 WHEN_ANSWERED = Predict(
     name="when_answered",
+    optional=True,
+    required_on="operator",
     title="When does the client get its response?",
     task="""
 S1 leads a cluster of three, and a client writes `x=1`. Each question describes how far the write
-gets. Does the client have its response at that point?
+gets. Does the client have its response at that point? The runs use the full edition, but your etcd
+gives the same answers.
 """,
     hints=Hints(
         question="Which member responds to the client, and what must it have done first?",
-        rule="An entry is applied once it is committed (Raft §5.3). In etcd, the member that "
+        rule="An entry is applied once it is committed (Raft §5.3). The member that "
         "received the request responds when it applies the entry.",
         near_solution="The leader commits when it knows of two durable replicas. A follower learns "
         "of the commit only from the leader's next message.",
@@ -116,6 +120,7 @@ COMMIT_INDEXES = (
 
 WHAT_A_FOLLOWER_KNOWS = Predict(
     name="what_a_follower_knows",
+    optional=True,
     title="Predict a follower's commit index",
     task="""
 S1 is the leader. These runs have no no-op entry, so the first write gets index 1. What is S3's
@@ -205,6 +210,7 @@ def check_applied_without_response(run: Run) -> str:
 
 DONE_UNANSWERED = MakeIt(
     name="done_unanswered",
+    optional=True,
     title="Commit a write without a response",
     task="""
 Make a write take effect although its client never gets a response. The client gives up if its
@@ -370,6 +376,29 @@ or may commit later. The next request then goes to another member. No read fails
 
 # --- your etcd ------------------------------------------------------------------------------------
 
+SEND = Method(
+    name="send",
+    optional_on="operator",
+    number=8,
+    title="Send the log",
+    task="""
+This `send_append` sends only the newest entry. Check it, and watch a follower fall behind for good.
+
+Then send the peer one AppendEntries that begins at `self.next_index[peer]`, with as many entries as
+there are, up to `MAX_ENTRIES`. Leave the next index as it is, and keep the first branch.
+""",
+    hints=Hints(
+        question="A peer's next index is 2. Which entry is the previous one, and which follow it?",
+        rule="The leader sends the entries from the peer's next index on, and names the index and "
+        "the term of the entry just before them (Raft Figure 2).",
+        near_solution="Compute `previous` first, from the peer's next index. Then take what the "
+        "log has after it, and slice that to the limit.",
+    ),
+    class_name="Raft",
+    function="send_append",
+    check=check_send,
+)
+
 COMMIT = Method(
     name="commit",
     optional_on="operator",
@@ -429,7 +458,7 @@ AT_A_FOLLOWER = Quiz(
             "The old value, because only the leader accepts writes.",
             belief="M20",
             refuted_by="forwarding",
-            because="The Raft paper does it that way, but in etcd the write to S3 succeeds.",
+            because="The Raft paper does it that way, but here the write to S3 succeeds.",
             correction="A follower accepts a write too, and forwards it to the leader.",
         ),
     ),
@@ -447,9 +476,9 @@ TIMED_OUT = Quiz(
         Wrong(
             "110, because only one request succeeded.",
             belief="M8",
-            refuted_by="retry-duplicates",
-            because="If the first request commits too, the balance is 120. In a similar case, a "
-            "client retries x=1, and the write takes effect twice.",
+            refuted_by="paid-twice",
+            because="If the first request commits too, the balance is 120. In a similar case, Ann "
+            "retries a payment, and the money moves twice.",
             correction="A request can succeed although its client has stopped waiting.",
         ),
         Wrong(
@@ -502,10 +531,13 @@ CHAPTER = read_chapter(
         ACCEPTED_LOST,
         CLAIM,
         COMMIT,
+        SEND,
     ),
     quizzes=(SECOND_ROUND, AT_A_FOLLOWER, TIMED_OUT),
     statements=(
-        Statement("A write is acknowledged only once a majority has it on disk.", "one-write"),
+        Statement(
+            "A write is acknowledged only once a majority has it on disk.", "write-and-commit"
+        ),
         Statement("A client can send a write to any member.", "forwarding"),
         Statement("A write that timed out may still have taken effect.", "unknown-committed"),
     ),

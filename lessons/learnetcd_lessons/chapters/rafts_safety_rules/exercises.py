@@ -38,7 +38,8 @@ SAFE_ENTRIES = Predict(
     title="Which entries survive?",
     task="""
 In each of these clusters, a client has sent `x=1`, and a change of leader is about to happen.
-Predict what becomes of that entry. These leaders append no no-op entry.
+Predict what becomes of that entry. The runs use the full edition, without no-ops, but from such
+logs your etcd gives the same answers.
 """,
     hints=Hints(
         question="Can the first candidate win, and does it have x=1?",
@@ -58,9 +59,9 @@ Predict what becomes of that entry. These leaders append no no-op entry.
             why="S3 needs S2's vote, and S2 rejects a log that is less up to date",
         ),
         Round(
-            "S1 leads term 3. S1 and S2 have x=1 from term 1. S3 has an entry from term 2, and "
-            "still believes that it leads. Next, S1 is partitioned. S3 hears of term 3 "
-            "from S2, steps down, and then times out.",
+            "S1 leads term 3, and has copied x=1, from term 1, to S2, whose log ends there. S3 has "
+            "an entry from term 2, and still believes that it leads. Next, S1 is partitioned. S3 "
+            "hears of term 3 from S2, steps down, and then times out.",
             ENTRY_OUTCOMES,
             start=FIGURE_8,
             then="cut 1|23; run until S3 term 3; time out S3; settle",
@@ -108,6 +109,7 @@ INVARIANTS = (
 
 WHAT_BREAKS = Predict(
     name="what_breaks",
+    optional=True,
     title="Match each rule to its invariant",
     task="""
 Each run disables one rule from chapters 3 to 8, and then exploits the gap. Which of these
@@ -341,7 +343,7 @@ TWO_AT_ONCE = Quiz(
         Wrong(
             "Election Safety, because there are two leaders.",
             belief="M3",
-            refuted_by="cut-leader",
+            refuted_by="two-truths",
             because="Election Safety allows one leader in each term. In a similar case, S1 and S2 "
             "lead at once, and every invariant holds.",
             correction="Election Safety allows one leader in each term.",
@@ -349,9 +351,9 @@ TWO_AT_ONCE = Quiz(
         Wrong(
             "Leader Completeness, because S3 lacks S1's newest entries.",
             belief="M24",
-            refuted_by="cut-leader",
+            refuted_by="two-truths",
             because="S1's newest entries are not committed, so S3 doesn't need them. In a similar "
-            "case, S2 becomes the leader without S1's x=A.",
+            "case, S2 becomes the leader without S1's x=2.",
             correction="Leader Completeness covers only committed entries.",
         ),
     ),
@@ -378,6 +380,6 @@ CHAPTER = read_chapter(
             "Committing an entry from the current term commits all earlier entries.",
             "fig8-own-entry",
         ),
-        Statement("Two leaders can exist at once, but never in the same term.", "cut-leader"),
+        Statement("Two leaders can exist at once, but never in the same term.", "two-truths"),
     ),
 )
