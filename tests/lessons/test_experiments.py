@@ -124,18 +124,12 @@ def test_the_same_error_hides_a_committed_write_and_a_lost_one(results):
         assert re.search(f"unknown, the connection was closed.*color is {color}", text, re.S)
 
 
-def test_a_second_vote_makes_a_second_leader(results):
-    run = results(3)
-    leader = re.compile(r"^(S\d)  leader +term 1", re.M)
-    assert leader.findall(run.printed(0)) == ["S1"]
-    assert leader.findall(run.tried("two_votes").text) == ["S1", "S3"]
-
-
 def test_only_a_side_with_a_majority_can_write(results):
     run = results(4)
     status = re.compile(r"put x=\w+ at S\d: (\w+)")
-    assert status.findall(run.printed(2)) == ["unknown", "unknown"]
-    assert status.findall(run.tried("fifth_member").text) == ["unknown", "ok"]
+    assert status.findall(run.printed(0)) == ["ok", "ok"]  # with half as a quorum
+    assert status.findall(run.printed(2)) == ["pending", "pending"]
+    assert status.findall(run.tried("fifth_member").text) == ["pending", "ok"]
 
 
 def test_the_same_timeout_hides_a_kept_write_and_a_lost_one(results):
@@ -149,7 +143,7 @@ def test_the_same_timeout_hides_a_kept_write_and_a_lost_one(results):
 def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
     run = results(3)
     downtimes = run["downtimes"]
-    assert run.printed(4) == "inf"
+    assert run.printed(2) == "inf"
     assert max(downtimes[50]) < max(downtimes[5]) < inf
     assert median(downtimes[50]) < PAPER_MEDIAN_MS < median(downtimes[5])
 

@@ -87,15 +87,17 @@ def _with_evidence(beat: Beat, main: Moment, moments: Sequence[Moment]) -> Beat:
     steps = [moment.beat for moment in moments]
     alike = (step for step in steps if (step.kind, step.topic) == (main.beat.kind, main.beat.topic))
     subjects = [*beat.subjects, *(subject for step in alike for subject in step.subjects)]
-    sent = {f"message-{one.message.id}": one.message.kind for one in beat.flights if one.start == 0}
-    kinds = {sent[subject] for subject in subjects if subject in sent}
-    subjects += (element for element, kind in sent.items() if kind in kinds)
+    sent = [flight for flight in beat.flights if flight.start == 0]
+    kinds = {one.message.kind for one in sent if f"message-{one.message.id}" in subjects}
+    traveling = (one.message for one in sent if one.fate == "travels")
+    subjects += (f"message-{message.id}" for message in traveling if message.kind in kinds)
 
     # A count ends with its decision, and a step that is about a client has none of the copies.
     reads = (meter for moment in moments for meter in moment.meters if meter.kind == "read")
     decided = (meter for meter in (*reads, *main.meters) if meter.reached)
     meters = {meter.id: meter for meter in (*decided, *moments[-1].meters)}
-    copies = {one.id: one.copies for step in steps for one in step.after.members if one.copies}
+    frames = [beat.before, *(step.after for step in steps)]
+    copies = {one.id: one.copies for frame in frames for one in frame.members if one.copies}
     members = (
         replace(one, copies=copies.get(one.id)) if one.role == "leader" else one
         for one in beat.after.members

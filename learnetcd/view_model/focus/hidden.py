@@ -67,6 +67,8 @@ def _as_heartbeat(message: Message) -> Message:
 def _outside_logs(occurrences: Collection[Occurrence]) -> Iterator[Occurrence]:
     for item in occurrences:
         match item:
+            case Transit(content=content) if content.purpose == "commit":
+                pass
             case Transit(kind=kind) if kind in AS_HEARTBEAT and item.content.purpose != "old-term":
                 kind = AS_HEARTBEAT[kind]
                 label = Gist(kind).on_arrow

@@ -28,7 +28,7 @@ def check_vote(module: ModuleType) -> str:
     # A wrong reply comes first: it can stall every election, and no change to the timer cures that.
     timer_mistakes = []
     for voted_for, last_term, last_index in product(("", "S2", "S3"), (2, 3, 4), (3, 4, 5)):
-        raft = _new_raft(module)
+        raft = new_raft(module)
         raft.load(module.HardState(5, voted_for))
         raft.election_elapsed = 1
         request = module.RequestVote(last_index, last_term)
@@ -88,7 +88,7 @@ def check_commit(module: ModuleType) -> str:
     """The commit index reaches what a majority has, never decreases, and is announced."""
     cases = [each for peers in range(5) for each in product((0, 3, 4), repeat=peers)]
     for matches, before in product(cases, (0, 2, 3)):
-        raft = _new_raft(module, size=len(matches) + 1)
+        raft = new_raft(module, size=len(matches) + 1)
         raft.role = "leader"
         raft.match_index = dict(zip(raft.peers, matches, strict=True))
         raft.next_index = dict.fromkeys(raft.peers, len(LOG) + 1)
@@ -100,7 +100,7 @@ def check_commit(module: ModuleType) -> str:
 
 def _check_removed_leader(module: ModuleType) -> str:
     """Only here does `quorum` differ from a majority of the leader and its peers."""
-    raft = _new_raft(module, size=5)
+    raft = new_raft(module, size=5)
     raft.set_voters(raft.peers)
     raft.role = "leader"
     raft.match_index = dict(zip(raft.peers, (len(LOG), len(LOG), 0, 0), strict=True))
@@ -155,7 +155,7 @@ def _explain_commit(raft: Instance, before: int, expected: int) -> str:
 def check_append(module: ModuleType) -> str:
     """A late request removes nothing, and vouches only for the entries that it covers."""
     for leader_commit in 0, 1, 4:
-        raft = _new_raft(module)
+        raft = new_raft(module)
         raft.leader = "S2"
         raft.commit_index = 1
         request = module.AppendEntries(1, LOG[0], raft.log.entries[1:2], leader_commit)
@@ -197,7 +197,7 @@ def check_compact(module: ModuleType) -> str:
     own = [(2, 1), (3, 3), (4, 3)]
     from_a_leader = [(6, 3), (3, 2), (3, 4), (4, 4)]
     for start, (index, term) in product((0, 1), own + from_a_leader):
-        log = _new_raft(module).log
+        log = new_raft(module).log
         log.snapshot = module.Snapshot(start, log.term_at(start), "")
         del log.entries[:start]
         snapshot = module.Snapshot(index, term, "the store")
@@ -246,7 +246,8 @@ def _name_entries(entries: list[Any]) -> str:
     return f"{noun} {', '.join(str(entry.index) for entry in entries)}"
 
 
-def _new_raft(module: ModuleType, size: int = 3) -> Instance:
+def new_raft(module: ModuleType, size: int = 3) -> Instance:
+    """S1 as a follower in `TERM`, with the entries of `LOG`."""
     peers = [f"S{number}" for number in range(2, size + 1)]
     entries = [module.Entry(index, term, f"x={index}") for index, term in enumerate(LOG, 1)]
     return module.Raft("S1", peers, [module.HardState(TERM, ""), *entries], Random(1))

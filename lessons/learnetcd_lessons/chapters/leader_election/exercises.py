@@ -4,6 +4,7 @@ from collections import Counter
 
 from learnetcd.etcd.tracing import member_name
 from learnetcd.stepping.simulator import world_queries
+from learnetcd_lessons.checks.candidate_calls import check_campaign, check_count_vote
 from learnetcd_lessons.checks.exercise import (
     BreakIt,
     Code,
@@ -130,6 +131,8 @@ def check_split_vote(run: Run) -> str:
 
 SPLIT_VOTE = MakeIt(
     name="split_vote",
+    optional=True,
+    required_on="operator",
     title="Cause a split vote",
     task="""
 Produce a term in which all three members have voted, but no candidate has a majority. Don't crash
@@ -199,11 +202,13 @@ def describe_elections(run: Run) -> str:
 
 TWO_LEADERS = BreakIt(
     name="two_leaders",
+    optional=True,
+    required_on="operator",
     title="Elect two leaders in one term",
     task="""
 In this cluster, the rule `vote-memory` is disabled: a member that restarts forgets its vote. Use
 that to elect two leaders in the same term, with at most 8 commands. Stepping and waiting don't
-count. Beware: as in etcd, a member that follows a leader rejects other candidates in that term.
+count. Keep the first leader away from the voter once that has restarted.
 
 Use `time out S1`, `crash S2` and `restart S2`. `partition 1|23` separates S1 from the others, and
 `sleep 0.1` lets an election end. On screen, you can also click a member.
@@ -271,6 +276,59 @@ yourself. The check runs them briefly, on free ports. Each member needs these fl
 
 # --- your etcd ------------------------------------------------------------------------------------
 
+COUNT_VOTES = Method(
+    name="count_votes",
+    optional_on="operator",
+    number=7,
+    title="Count the votes",
+    task="""
+A candidate calls `count_vote` for its own vote, and then for each vote that it receives in this
+term. This version declares victory at the first. Check it as it is, and watch it elect two leaders.
+Then let it take office only when a majority has voted for it, and no later. The network may deliver
+a vote twice.
+
+Keep the voters' names in `self.votes`, a set that is empty when an election starts. `self.quorum`
+is the size of a majority.
+""",
+    hints=Hints(
+        question="What must a candidate remember from one call to the next?",
+        rule="A candidate wins when it has votes from a majority of the members, including its own "
+        "(Raft §5.2). A vote that arrives twice counts once.",
+        near_solution="Add the voter to the set. Put the stub's four lines under an `if` that "
+        "compares the size of that set with the quorum.",
+    ),
+    class_name="Raft",
+    function="count_vote",
+    check=check_count_vote,
+)
+
+CAMPAIGN = Method(
+    name="campaign",
+    optional_on="operator",
+    number=8,
+    title="Write the candidate",
+    task="""
+A member calls `start_election` when its timer runs out, also if it is a candidate already. This
+version makes four mistakes. Check it as it is, and fix one failure at a time.
+
+A candidate votes for itself, durably: `self.save(HardState(term, voted_for))`, where its own name
+is `self.name`. `self.votes` must hold only this term's votes. Its request says where its log ends,
+which is at `self.log.last`, with an `index` and a `term`. `self.reset_election_timer()` gives the
+election time to finish, and draws a new timeout.
+""",
+    hints=Hints(
+        question="What is left over from this member's previous election, and what could it still "
+        "do in this one if a rival asked?",
+        rule="To start an election, a member enters the next term, votes for itself, resets its "
+        "timer, and sends each peer the index and the term of its last entry (Raft Figure 2).",
+        near_solution="Change two lines: the vote that is saved, and the two numbers in the "
+        "request. Add two before the loop: empty the set of votes, and reset the timer.",
+    ),
+    class_name="Raft",
+    function="start_election",
+    check=check_campaign,
+)
+
 VOTE = Method(
     name="vote",
     optional_on="operator",
@@ -326,9 +384,8 @@ WHO_IS_NEEDED = Quiz(
         Wrong(
             "At once, because it was first.",
             belief="",
-            refuted_by="empty-log-refused",
-            because="Being first wins no votes. In a similar case, S3 times out first, but loses "
-            "because it lacks a committed entry.",
+            refuted_by="first-leader",
+            because="S2 times out first, but remains a candidate until S1's vote arrives.",
             correction="Being first wins nothing until another member's vote arrives.",
         ),
     ),
@@ -390,6 +447,7 @@ WHO_WAITS_AFRESH = Quiz(
 
 LONGER_TIMEOUTS = Quiz(
     name="longer_timeouts",
+    optional=True,
     question="An operator makes the election timeout so short that it often expires before a "
     "heartbeat arrives. What is at risk?",
     options=(
@@ -408,9 +466,9 @@ LONGER_TIMEOUTS = Quiz(
         Wrong(
             "The guarantee of one leader per term.",
             belief="M7",
-            refuted_by="vote-once",
-            because="In a similar case, two members time out at the same instant, but each voter "
-            "still has one vote.",
+            refuted_by="split",
+            because="In a similar case, all members time out at the same instant, but each still "
+            "has only one vote.",
             correction="A member votes once per term, however short the term is.",
         ),
     ),
@@ -419,10 +477,19 @@ LONGER_TIMEOUTS = Quiz(
 CHAPTER = read_chapter(
     __name__,
     summary="Predict who wins an election, and explain why a term never has two leaders.",
-    exercises=(NEXT_LEADER, SPLIT_VOTE, GRANT_VOTE, TWO_LEADERS, THREE_MEMBERS, VOTE),
+    exercises=(
+        NEXT_LEADER,
+        SPLIT_VOTE,
+        GRANT_VOTE,
+        TWO_LEADERS,
+        THREE_MEMBERS,
+        VOTE,
+        COUNT_VOTES,
+        CAMPAIGN,
+    ),
     quizzes=(WHO_IS_NEEDED, SPLIT, WHO_WAITS_AFRESH, LONGER_TIMEOUTS),
     statements=(
-        Statement("A term has at most one leader, regardless of timing.", "vote-once"),
+        Statement("A leader needs a majority of votes, so a term has at most one.", "first-leader"),
         Statement("A split vote costs time, but never safety.", "split"),
         Statement("A vote must be on disk before it is sent.", "vote-memory"),
     ),

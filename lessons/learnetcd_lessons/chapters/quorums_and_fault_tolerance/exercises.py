@@ -44,6 +44,8 @@ QUORUM_RULE = (
 
 STOP_FOUR = MakeIt(
     name="stop_four",
+    optional=True,
+    required_on="operator",
     title="Stop a cluster of four",
     task="""
 Make this four-member cluster unavailable, so that it can neither commit a write nor elect a leader.
@@ -293,6 +295,7 @@ SURVIVOR = Quiz(
 
 FOURTH_MEMBER = Quiz(
     name="fourth_member",
+    optional=True,
     question="A leader and two followers are in Europe, and two more followers are in Australia. "
     "To even things out, their owner adds a sixth member in Australia. What changes?",
     options=(
@@ -304,9 +307,9 @@ FOURTH_MEMBER = Quiz(
         Wrong(
             "Writes are as fast as before, and one more member may fail.",
             belief="M9",
-            refuted_by="four-members",
-            because="Three of six members are not a majority. In a similar case, two of four fail, "
-            "and the other two can't commit.",
+            refuted_by="spare",
+            because="Three of six members are not a majority. In a similar case, one of two fails, "
+            "and the other can't commit.",
             correction="Europe's three members are no longer a majority.",
         ),
         Wrong(
@@ -340,8 +343,8 @@ TWO_ROOMS = Quiz(
         Wrong(
             "Put the same number in each, so that either can take over.",
             belief="M9",
-            refuted_by="no-majority",
-            because="Half is not a majority, so neither side can elect a leader alone.",
+            refuted_by="spare",
+            because="Half is not a majority. In a similar case, each site has one member.",
             correction="Half of the members are not a majority, so neither site can take over.",
         ),
     ),
@@ -355,7 +358,7 @@ CHAPTER = read_chapter(
     quizzes=(SURVIVOR, FOURTH_MEMBER, TWO_ROOMS),
     statements=(
         Statement("A five-member cluster tolerates any two failures.", "kill-them"),
-        Statement("Four members tolerate no more failures than three.", "four-members"),
-        Statement("Even the largest side of a partition may lack a quorum.", "largest-group"),
+        Statement("Half of the members are not a quorum, so an even size adds nothing.", "spare"),
+        Statement("A write waits only for the fastest majority.", "nearest-two"),
     ),
 )

@@ -95,13 +95,17 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
 
 def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced) -> Mistake:
     """Fold the methods that the student writes later, and avoid the terms that they learn later."""
-    numbers = {each: chapter.number for each, chapter in method_exercises().items()}
+    places = {
+        each: (chapter.number, chapter.text("lesson.md").find(f"{{exercise}} {each.name}\n"))
+        for each, chapter in method_exercises().items()
+    }
     # A film of the store has no other code to fold, and an exercise may not be in the course.
-    if exercise.is_v3 or exercise not in numbers:
+    if exercise.is_v3 or exercise not in places:
         return mistake
-    if numbers[exercise] < SAFETY_CHAPTER:
+    number, _ = places[exercise]
+    if number < SAFETY_CHAPTER:
         mistake = mistake.in_plain_words()
-    later = [each for each in numbers if each.is_final and numbers[each] > numbers[exercise]]
+    later = [each for each in places if each.is_final and places[each] > places[exercise]]
     module_file = f"{exercise.module}.py"
     folds = list(folds_in(module_file, spliced.text, fold_notes(later).get(module_file, {})))
     beats = [

@@ -3,6 +3,6 @@
 Each caption comes with the facts that make it true. Another correct design may make one untrue, so
 no copy must pass a scene. `catalog.scenes` finds all of them.
 
-Modules, in reading order: `steps`, `clients`, `elections`, `replication`, `retries`, `repair`,
-`safety`, `transactions`, `watches`, `leases`.
+Modules, in reading order: `steps`, `clients`, `elections`, `quorums`, `replication`, `retries`,
+`repair`, `safety`, `transactions`, `watches`, `leases`.
 """

@@ -8,6 +8,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     S1,
     S2,
     S3,
+    elect,
     have_one_log,
     leads,
     wait_for_candidates,
@@ -18,7 +19,8 @@ from learnetcd.tiny_stepper.simulator.machine import NAMES
 
 ALWAYS_GRANT = "granted = can_vote and up_to_date", "granted = True"
 
-NO_OP = "The no-op is an empty entry. Once it is committed, so are all the entries before it."
+ANY_CANDIDATE = "This voter grants every request, whether or not it has already voted."
+HEARTBEATS = "A leader's heartbeats reset the others' election timers, so that none runs out."
 HIGHER_TERM = "A member that sees a higher term than its own adopts it, and becomes a follower."
 RANDOM_TIMEOUTS = "The voting rules provide safety. Random timeouts only make an election end soon."
 TIMER_RUNS_ON = "Otherwise, a candidate that cannot win could hold back one that can, forever."
@@ -32,9 +34,13 @@ def yes_to_everybody(driver: Driver) -> Script:
     yield from wait_for_candidates(driver, S1, S3)
     driver.say("S1 and S3 time out together, and both ask for votes.", driver[S2].term == 0)
     yield from driver.deliver(S1, S2)
-    driver.say("S2 votes for S1, whose request arrives first.", driver[S2].voted_for == S1)
+    driver.say(
+        "S2 votes for S1, whose request arrives first.",
+        driver[S2].voted_for == S1,
+        why=ANY_CANDIDATE,
+    )
     yield from driver.deliver(S3, S2)
-    driver.say("S2 votes for S3, as it did for S1.", driver[S2].voted_for == S3)
+    driver.say("S2 votes for S3, as it did for S1.", driver[S2].voted_for == S3, why=ANY_CANDIDATE)
     yield from driver.deliver(S2, S1)
     driver.say("S1 counts two of three votes, and becomes the leader.", leads(driver, S1, term=1))
     yield from driver.deliver(S2, S3)
@@ -46,7 +52,7 @@ def yes_to_everybody(driver: Driver) -> Script:
     )
 
 
-@scene("Who becomes leader?")
+@scene("Who becomes leader?", hides=("logs",))
 def first_leader(driver: Driver) -> Script:
     """A candidate needs the votes of a majority, not of every member."""
     yield from driver.set_timers(S1=1400, S2=1100, S3=1800)
@@ -67,19 +73,17 @@ def first_leader(driver: Driver) -> Script:
     )
     yield from driver.run(0)
     driver.say(
-        "S3's vote no longer matters. All three store the no-op, with which a leader begins.",
-        have_one_log(driver),
-        why=NO_OP,
+        "S3's vote no longer matters. S1 and S3 hear from S2, and follow it.",
+        driver[S1].leader == driver[S3].leader == S2,
+        why=HEARTBEATS,
     )
     yield from driver.set_timers(S1=1200, S3=1700)
     yield from driver.crash(S2)
     driver.say("S2 crashes. The others are not notified, but their timers are no longer reset.")
     yield from wait_for_candidates(driver, S1)
+    driver.say("S1 times out, and asks for votes in term 2.", driver[S1].term == 2)
     yield from driver.deliver(S1, S3)
-    driver.say(
-        "S1 times out, and S3 votes for it in term 2.",
-        (driver[S3].term, driver[S3].voted_for) == (2, S1),
-    )
+    driver.say("S3 votes for S1.", (driver[S3].term, driver[S3].voted_for) == (2, S1))
     yield from driver.deliver(S3, S1)
     driver.say(
         "Two of three is still a majority, so S1 leads without S2.", leads(driver, S1, term=2)
@@ -99,7 +103,7 @@ def first_leader(driver: Driver) -> Script:
     )
 
 
-@scene("Votes survive a restart")
+@scene("Votes survive a restart", hides=("logs",))
 def vote_memory(driver: Driver) -> Script:
     """A vote is stored on disk, so a restarted member cannot vote twice in the same term."""
     yield cutting(both_ways(S1, S3))
@@ -130,6 +134,8 @@ def vote_memory(driver: Driver) -> Script:
         "S2 remembers its vote and rejects S3, so term 1 keeps its one leader.",
         driver[S2].voted_for == S1,
         driver[S3].role != "leader",
+        about="handle_vote_request",
+        labels={S2: "its vote for S1 is on disk"},
         is_key=True,
     )
 
@@ -140,7 +146,9 @@ def split(driver: Driver) -> Script:
     yield from driver.set_timers(S1=1200, S2=1200, S3=1200)
     driver.say("By bad luck, all three members have the same election timeout.")
     yield from wait_for_candidates(driver, *NAMES)
-    driver.say("All three time out together, and each votes for itself.", _vote_for_self(driver))
+    driver.say(
+        "S1, S2 and S3 time out together, and each votes for itself.", _vote_for_self(driver)
+    )
     for candidate, voter in permutations(NAMES, 2):
         yield from driver.deliver(candidate, voter)
     driver.say(
@@ -156,9 +164,14 @@ def split(driver: Driver) -> Script:
         "The new timeouts are random, and this time S3 is first.",
         driver[S1].term == driver[S2].term == 1,
     )
-    yield from driver.wait(lambda: driver.moment.leader, NO_LEADER)
-    yield from driver.sync()
-    driver.say("S1 and S2 have new votes in term 2, and S3 wins.", leads(driver, S3, term=2))
+    yield from driver.deliver(S3, S1)
+    yield from driver.deliver(S3, S2)
+    driver.say(
+        "In term 2, S1 and S2 have new votes, and give them to S3.",
+        driver[S1].voted_for == driver[S2].voted_for == S3,
+    )
+    yield from driver.deliver(S1, S3)
+    driver.say("S3 counts two of three votes, and leads term 2.", leads(driver, S3, term=2))
     yield from driver.run(0)
     driver.say(
         "S1 and S2 accept S3 as leader. The split vote cost only time.",
@@ -167,7 +180,7 @@ def split(driver: Driver) -> Script:
     )
 
 
-@scene("The timer after a rejected vote request")
+@scene("The timer after a rejected vote request", hides=("logs",))
 def refused_timer(driver: Driver) -> Script:
     """Rejecting a vote request does not reset the voter's election timer."""
     yield from driver.time_out(S1)
@@ -190,6 +203,27 @@ def refused_timer(driver: Driver) -> Script:
         driver.now_ms == 1200,
         why=TIMER_RUNS_ON,
         is_key=True,
+    )
+
+
+@scene("A higher term deposes the leader", hides=("logs",))
+def higher_term_deposes(driver: Driver) -> Script:
+    """A leader that sees a higher term steps down immediately."""
+    yield from elect(driver, S1)
+    driver.say("S1 leads term 1. What if a follower times out too early?")
+    yield from driver.time_out(S3)
+    yield from driver.sync()
+    driver.say("S3 times out although S1 is healthy, and starts term 2.", driver[S3].term == 2)
+    yield from driver.deliver(S3, S1)
+    driver.say(
+        "S1 sees the higher term in a vote request, and steps down at once.",
+        (driver[S1].role, driver[S1].term) == ("follower", 2),
+        why=HIGHER_TERM,
+        is_key=True,
+    )
+    yield from driver.deliver(S1, S3)
+    driver.say(
+        "S3 wins term 2. The leader has changed, and nothing else.", leads(driver, S3, term=2)
     )
 
 
