@@ -9,6 +9,7 @@ from learnetcd.cli import main
 from learnetcd.util.edits import passed_projects, record_project
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id, parse_id
+from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.content.endings import ENDINGS, EXTEND, FINISH, KUBECTL
 from learnetcd_lessons.grading import finish, folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
@@ -115,14 +116,13 @@ def test_after_the_ending_nobody_is_sent_back_to_chapter_1_unasked(program):
     assert progress.next_ending() is None
 
 
-def test_a_learner_who_follows_the_course_goes_on_to_chapter_21(program):
+def test_a_learner_who_follows_the_course_goes_on_to_chapter_13(program):
     progress = after_kubernetes(program)
-    for id_ in progress.ids():
-        if int(id_.partition(".")[0]) <= 20:
-            progress.add_result(id_, PASSED)
+    for id_ in PATHS["main"].ids():
+        progress.add_result(id_, PASSED)
     assert progress.next_ending() is FINISH
     (program / FINISH.marker).touch()
-    assert "learnetcd lesson 21" in messages.next_step_text(progress)
+    assert "learnetcd lesson 13" in messages.next_step_text(progress)
 
 
 def test_a_project_counts_until_its_check_fails(program, capsys):

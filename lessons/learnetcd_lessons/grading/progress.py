@@ -124,6 +124,8 @@ class Progress:
             ) from None
 
     def _was_finished(self, chapter: Chapter) -> bool:
+        if not any(id_.startswith(f"{chapter.number}.") for id_ in self.by_id):
+            return False
         ids = second_edition.required_ids(chapter.number, self.path)
         ids = self._applicable([id_ for id_ in ids if id_ not in RETIRED_EXERCISES])
         return bool(ids) and all(map(self.is_done_or_skipped, ids))
