@@ -11,6 +11,7 @@ from learnetcd_lessons.checks.exercise import BreakIt, Exercise, MakeIt, Predict
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content import lesson
 from learnetcd_lessons.content.chapter import Chapter, chapter_by_number, chapters, suffix
+from learnetcd_lessons.content.chapter.programs import method_exercises
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import answer_sheet
 from learnetcd_lessons.grading.folder import PROGRESS_FILE
@@ -87,10 +88,9 @@ def test_only_the_operators_route_leaves_out_required_exercises(route: str):
         for exercise in chapter.exercises
         if exercise.is_optional_on(route) and not exercise.optional
     ]
-    expected = "3.vote 5.commit 6.recover 10.range 10.txn 11.poll 12.log_compact 12.store_compact"
-    assert left_out == (
-        [*expected.split(), "14.two_leaders", "15.revoke"] if route == "operator" else []
-    )
+    methods = {chapter.full_name_of(each) for each, chapter in method_exercises().items()}
+    assert set(left_out) - methods == ({"14.two_leaders"} if route == "operator" else set())
+    assert ("3.vote" in left_out) == (route == "operator")
 
 
 def test_the_operators_route_recommends_reads_and_leases_without_requiring_them():

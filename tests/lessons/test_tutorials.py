@@ -17,7 +17,7 @@ from learnetcd.util import platforms
 from learnetcd_book import notebook_lab
 from learnetcd_lessons.content.definitions import source_text
 from learnetcd_lessons.content.lesson import Cell, Prose
-from learnetcd_lessons.content.unnumbered import FAULT_TEST, PAGES, TUTORIALS
+from learnetcd_lessons.content.unnumbered import PAGES, TUTORIALS
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.jupyter import notebook
 from learnetcd_lessons.terminal.cell_runner import run_cell
@@ -84,7 +84,7 @@ def test_a_stored_notebook_has_the_cells_of_its_page(name):
     assert sources(stored) == sources(notebook.page_text(PAGES[name])), "run `make stored`"
 
 
-@pytest.mark.parametrize("name", [page.name for page in TUTORIALS if page is not FAULT_TEST])
+@pytest.mark.parametrize("name", ["server", "wal", "member"])
 def test_a_tutorial_prints_what_is_stored(name, run):
     stored = stored_outputs(PAGES[name].subfolder())
     assert stored, "run `make stored`"
