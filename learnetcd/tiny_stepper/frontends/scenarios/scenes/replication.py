@@ -21,7 +21,7 @@ from learnetcd.tiny_stepper.simulator.machine import NAMES
 ANN = "Ann"
 
 
-@scene("Who learns of a commit first?")
+@scene("Who learns of a commit first?", hides=("stores",))
 def write_and_commit(driver: Driver) -> Script:
     """The leader commits an entry once a majority has it on disk. The followers find out later."""
     yield from elect(driver, S1)
@@ -39,9 +39,10 @@ def write_and_commit(driver: Driver) -> Script:
         _know_of_commit(driver) == [S1],
         is_key=True,
     )
+    yield from driver.deliver(S3, S1)
     yield from acknowledge(driver, write)
     driver.say(
-        "S1 responds to the client without waiting for the followers.",
+        "S1 responds to the client, before either follower knows of the commit.",
         _know_of_commit(driver) == [S1],
     )
     yield from _reach_followers(driver)
@@ -51,7 +52,7 @@ def write_and_commit(driver: Driver) -> Script:
     )
 
 
-@scene("Forwarding a write to the leader")
+@scene("Forwarding a write to the leader", hides=("stores",))
 def forwarding(driver: Driver) -> Script:
     """A follower forwards writes to the leader, so a client can connect to any member."""
     yield from elect(driver, S1)
@@ -79,7 +80,7 @@ def forwarding(driver: Driver) -> Script:
     )
 
 
-@scene("Unknown outcome: the write succeeds")
+@scene("Unknown outcome: the write succeeds", hides=("stores",))
 def unknown_committed(driver: Driver) -> Script:
     """A write that gets no response may still be committed."""
     yield from elect(driver, S1)
@@ -110,7 +111,7 @@ def unknown_committed(driver: Driver) -> Script:
     )
 
 
-@scene("Unknown outcome: the write is lost")
+@scene("Unknown outcome: the write is lost", hides=("stores",))
 def unknown_lost(driver: Driver) -> Script:
     """A write that gets no response may be lost forever."""
     yield from elect(driver, S1)
@@ -134,10 +135,11 @@ def unknown_lost(driver: Driver) -> Script:
     )
     yield Command("heal")
     yield from driver.wait(lambda: have_one_log(driver))
-    yield from driver.sync()
+    yield from driver.run(0)
     driver.say(
         "The network heals, and S1 replaces x=1 with the no-op. This time, the write is lost.",
         terms(driver, S1) == [1, 2],
+        about="handle_append",
         is_key=True,
     )
 

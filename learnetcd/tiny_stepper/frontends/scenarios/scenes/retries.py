@@ -11,6 +11,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     have_one_log,
     is_acknowledged,
 )
+from learnetcd.tiny_stepper.simulator.client import CLIENT
 from learnetcd.view_model.pictures import DATA
 
 SERIAL = "serial/ann"
@@ -34,6 +35,7 @@ def paid_twice(driver: Driver) -> Script:
         "A new leader applies the transfer. Ann starts over, and reads her balance.",
         read.value == "7",
         why=SURVIVES,
+        about="advance_commit",
         is_key=True,
     )
     yield from ann.call(Txn([], _balances(4, 6)))
@@ -77,7 +79,7 @@ def _balances(ann: int, ben: int) -> list[Put]:
 
 def _open_accounts(driver: Driver, *others: Put) -> Script:
     yield from elect(driver, S1)
-    yield from Client(driver, "Ann").call(Txn([], [*_balances(10, 0), *others]))
+    yield from Client(driver, CLIENT).call(Txn([], [*_balances(10, 0), *others]))
 
 
 def _lose_response(client: Client, transfer: Txn, sending: str) -> Script:
