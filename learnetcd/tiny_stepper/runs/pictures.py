@@ -50,16 +50,16 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
     written = moments[-1].written if beat.written_caption else None
     if written and picture in (RAFT, LOGS):
         beat = _focused(without(beat, written.hides if picture == RAFT else ()), moments[-1])
-    if picture == LOGS:
-        beat = map_frames(beat, with_log_grid)
-    elif picture == DATA:
+    if picture == DATA:
         beat = with_data(beat, moments, member)
     elif picture == INSIDE:
         beat = with_inside(beat, moments, member)
+    if written and written.labels:
+        beat = with_labels(beat, written.labels)
+    if picture == LOGS:  # its rows take the members' labels
+        beat = map_frames(beat, with_log_grid)
     if written is None:
         return beat
-    if written.labels:
-        beat = with_labels(beat, written.labels)
     if beat.board:
         beat = with_caption(beat, written.caption)
     return replace(beat, aside=written.note)

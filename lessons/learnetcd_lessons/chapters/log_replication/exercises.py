@@ -386,6 +386,7 @@ This `send_append` sends only the newest entry. Check it, and watch a follower f
 
 Then send the peer one AppendEntries that begins at `self.next_index[peer]`, with as many entries as
 there are, up to `MAX_ENTRIES`. Leave the next index as it is, and keep the first branch.
+`self.log.after(index)` returns the entries that follow an index.
 """,
     hints=Hints(
         question="A peer's next index is 2. Which entry is the previous one, and which follow it?",

@@ -85,7 +85,6 @@ def old_entry_goes(driver: Driver) -> Script:
     driver.say(
         "S2's next heartbeat carries all that S1 has not confirmed: entries 3 and 4.",
         driver.moment.wire[driver.moment.oldest_message(S2, S1)][0].body.previous_index == 2,
-        about="send_append",
         labels={S1: "← entries 3 and 4"},
         is_key=True,
     )
@@ -179,7 +178,6 @@ def log_backtracking(driver: Driver) -> Script:
         "Only this confirmation raises S2's match index, and lets S1 commit.",
         driver[S1].commit_index == 4,
         why=ONLY_CONFIRMED,
-        about="handle_append_reply",
     )
 
 

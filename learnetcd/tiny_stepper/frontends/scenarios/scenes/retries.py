@@ -35,7 +35,7 @@ def paid_twice(driver: Driver) -> Script:
         "A new leader applies the transfer. Ann starts over, and reads her balance.",
         read.value == "7",
         why=SURVIVES,
-        about="advance_commit",
+        about="txn",
         is_key=True,
     )
     yield from ann.call(Txn([], _balances(4, 6)))
