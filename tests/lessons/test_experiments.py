@@ -241,22 +241,13 @@ def test_sleeping_does_not_make_a_serializable_read_safe(results):
     assert results(9).numbers("slow_follower") == [[pytest.approx(40, abs=3)], [0]]
 
 
-def test_a_comparison_prevents_the_lost_update(results):
-    run = results(10)
-    assert run.printed(0).endswith("oak+ash at revision 4")
-    assert run.tried("compared").text.endswith("FAILURE oak+elm at revision 3")
-
-
-def test_a_watch_starts_at_its_revision(results):
-    run = results(11)
-    value = re.compile(r"value='(\w+)'")
-    assert value.findall(run.printed(0)) == ["off"]
-    assert value.findall(run.tried("from_bookmark").text) == ["test", "fire", "off"]
+def test_the_v2_store_forgets_a_change_after_a_thousand_others(results):
+    assert results(10).printed(0) == "The event in requested index is outdated and cleared"
 
 
 def test_an_isolated_member_reports_a_change_late_but_skips_none(results):
     run = results(11)
-    assert run.printed(6).endswith("S2 reports ['blue']\nS3 reports []")
+    assert run.printed(4).endswith("S2 reports ['blue']\nS3 reports []")
     assert run.tried("healed_watch").text.endswith("S3 reports ['blue', 'green']")
 
 
@@ -278,18 +269,6 @@ def test_snapshots_bound_the_replay_except_after_a_burst(results):
     assert run.printed(4).startswith("51 ")
     assert 15 <= max(map(max, run["replayed"].values())) < 20
     assert run.tried("burst").value >= 50
-
-
-def test_a_pause_shorter_than_the_ttl_can_give_a_lock_two_holders(results):
-    shares = {pause_ms: mean(runs) for pause_ms, runs in results(15)["overlaps"].items()}
-    assert 0 == shares[1900] < shares[2800] < shares[3700] == 1
-
-
-def test_renewals_and_clocks_only_move_the_edge(results):
-    run = results(15)
-    counts = re.findall(r"(\d+) ms: two holders in (\d+) of", run.tried("renew_often").printed)
-    assert counts == [("2800", "0"), ("3700", str(len(run["overlaps"][3700])))]
-    assert run.tried("fast_clock").value > 0
 
 
 def test_check_quorum_and_pre_vote_cure_different_faults(results):

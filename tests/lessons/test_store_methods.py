@@ -28,7 +28,7 @@ from tests.tiny.test_v3_store import find_difference
 
 pytestmark = pytest.mark.usefixtures("warm_graders")
 
-METHODS = {each.name: id_ for id_, each in my_etcd.methods().items() if each.is_v3}
+METHODS = {each.name: id_ for id_, each in my_etcd.methods().items() if each.is_store}
 
 
 @pytest.mark.parametrize(
@@ -38,7 +38,7 @@ METHODS = {each.name: id_ for id_, each in my_etcd.methods().items() if each.is_
         ("txn", "if [version(a) = 1]", "FAILURE [ok]", "SUCCESS [ok]"),
         ("poll", "watch", "[PUT a@2]", "[]"),
         ("store_compact", "get a", "[a=1@2] of 1", "[] of 0"),
-        ("revoke", "get a", "[a=2@4] of 1", "[] of 0"),
+        ("revoke", "lease revoke 7", "revision 4", "revision 3"),
     ],
 )
 def test_a_stub_fails_in_a_short_run_beside_etcd(name, step, etcd, yours, lesson_folder):

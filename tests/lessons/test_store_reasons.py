@@ -6,7 +6,7 @@ from learnetcd.util.edits import write_released
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.grading.methods.store import find_mistake
 
-EXERCISES = {each.function: each for each in my_etcd.methods().values() if each.is_v3}
+EXERCISES = {each.function: each for each in my_etcd.methods().values() if each.is_store}
 RERAISE = "            raise\n"
 BRANCH = "start = len(self.history)\n"
 START = "bisect_left(self.store.history, since, key=lambda event: event.kv.mod_revision)"

@@ -140,13 +140,18 @@ class Method(Code):
     @property
     def module(self) -> str:
         """The module of the tiny edition that has the method, as a path without `.py`."""
-        modules = {"Log": "raft", "Store": "v3/store", "Watcher": "v3/watch"}
+        modules = {"Log": "raft", "Store": "v3/store", "Watcher": "v3/watch", "Clocks": "v3/leases"}
         return modules.get(self.class_name, self.class_name.lower())
 
     @property
     def is_v3(self) -> bool:
-        """Whether it belongs to the v3 API, which only real members run."""
+        """Whether it belongs to the v3 API, which only whole members run."""
         return self.module.startswith("v3/")
+
+    @property
+    def is_store(self) -> bool:
+        """Whether it belongs to the v3 store or its watchers, which are tested without a member."""
+        return self.class_name in ("Store", "Watcher")
 
     @property
     def qualified_name(self) -> str:

@@ -172,7 +172,7 @@ def check_edited_method(lessons_dir: Path, id_: str, advice: str) -> bool:
     exercise = my_etcd.methods()[id_]
     print(f"\nNot in your etcd: {heading_of(id_)}")
     print(wrap_feedback(f"The `{exercise.function}` in your answer passes. {advice}"), end="\n\n")
-    if exercise.is_v3:
+    if exercise.is_store:
         print(f"Testing the code in {OWN_FOLDER} instead.")
         return check_store(lessons_dir / OWN_FOLDER) == 0
     print(f"To test the code in {OWN_FOLDER}: learnetcd check tiny {OWN_FOLDER}")

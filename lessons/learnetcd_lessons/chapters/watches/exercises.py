@@ -39,6 +39,8 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 SILENCE = MakeIt(
     name="silence",
+    optional=True,
+    required_on="operator",
     letter="b",
     title="A watch that stays silent",
     task=f"""
@@ -335,7 +337,7 @@ CHAPTER = read_chapter(
     statements=(
         Statement("A watch that resumes from a revision misses nothing.", "v3-watch-resumes"),
         Statement(
-            "When its revision has been compacted, a watcher must list again.", "from-a-revision"
+            "When its revision has been compacted, a watcher must list again.", "v3-watch-compacted"
         ),
         Statement("A silent watch does not prove that nothing has changed.", "silence"),
     ),

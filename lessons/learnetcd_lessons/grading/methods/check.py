@@ -100,7 +100,7 @@ def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced
         for each, chapter in method_exercises().items()
     }
     # A film of the store has no other code to fold, and an exercise may not be in the course.
-    if exercise.is_v3 or exercise not in places:
+    if exercise.is_store or exercise not in places:
         return mistake
     number, _ = places[exercise]
     if number < SAFETY_CHAPTER:
@@ -115,8 +115,8 @@ def _without_later_chapters(mistake: Mistake, exercise: Method, spliced: Spliced
 
 
 def _run_tests(exercise: Method, copy: Path, own_lines: Container[int]) -> Mistake | None:
-    name = "store" if exercise.is_v3 else exercise.module
-    tests = import_module(f"{__package__}.{name}")  # those of `wal` and `member` need trio
+    name = "store" if exercise.is_store else exercise.module.removeprefix("v3/")
+    tests = import_module(f"{__package__}.{name}")  # some need trio
     try:
         mistake: Mistake | None = tests.find_mistake(exercise, copy)
     except UserError as error:
