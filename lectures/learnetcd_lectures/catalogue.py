@@ -7,6 +7,7 @@ from typing import NamedTuple
 
 from learnetcd.errors import UserError, did_you_mean
 from learnetcd.stepping.simulator.language import library
+from learnetcd.tiny_stepper.frontends.scenarios.catalog import scenes
 from learnetcd.util.text import read_text
 from learnetcd_lectures.chapter_lecture import generate_lecture_text, scene_lecture_text
 from learnetcd_lectures.lecture import parse
@@ -69,6 +70,8 @@ def lecture_text(name: str) -> LectureSource:
             raise UserError(f"{path} cannot be read: {error.strerror}.") from None
     if name in library.scene_names():
         return LectureSource(f"scene-{name}", scene_lecture_text(name, library.load_scene(name)))
+    if name in scenes():
+        return LectureSource(f"scene-{name}", scene_lecture_text(name, scenes()[name]))
     number, _, scene_name = name.partition(" ")
     if number.isdecimal():
         scene = chapter_by_number(int(number)).scene(scene_name)

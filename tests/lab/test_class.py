@@ -26,7 +26,7 @@ from tests.lab.conftest import (
 from tests.lab.running_lecture import running_lecture
 from tests.lab.test_lab import save_screenshot
 from tests.lab.test_stage import SMALLEST_TEXT
-from tests.lectures.helpers import SHORT, start_presentation
+from tests.lectures.helpers import FULL, SHORT, start_presentation
 from tests.lectures.test_votes import TEXT, answered_prediction, give
 from tests.support.waiting import TIMEOUT_S, wait_until
 
@@ -223,7 +223,7 @@ def test_the_projector_and_the_phones_follow_a_switch_to_raft(
     assert PAGE_ERRORS == []
 
 
-@pytest.mark.parametrize("lecture", ["election"], indirect=True)
+@pytest.mark.parametrize("lecture", [FULL], indirect=True)
 def test_the_presenter_page_is_enough_for_a_class_with_detours(
     lecture: LectureApp, page: Page, phones: list[Page]
 ):
@@ -314,7 +314,7 @@ def test_the_presenter_page_is_enough_for_a_class_with_detours(
     assert PAGE_ERRORS == []
 
 
-@pytest.mark.parametrize("lecture", ["election"], indirect=True)
+@pytest.mark.parametrize("lecture", [FULL], indirect=True)
 def test_a_lecturer_leaves_the_cluster_running_with_the_mouse(lecture: LectureApp, page: Page):
     page.emulate_media(reduced_motion="reduce")
     page.set_viewport_size({"width": 1280, "height": 720})

@@ -1,5 +1,6 @@
 """The projector page: a card's picture, and what it shows between two screens."""
 
+import re
 from io import BytesIO
 from pathlib import Path
 
@@ -8,10 +9,12 @@ from playwright.sync_api import Page, expect
 from pypdf import PdfReader
 
 from learnetcd_lectures.command import export_slides
-from learnetcd_lectures.parts import ActionPart, QuestionPart
+from learnetcd_lectures.page_commands import PageCommand
+from learnetcd_lectures.parts import ActionPart, FilmPart, QuestionPart
 from learnetcd_lectures.room_server import projector_address, serve_room
 from tests.lab.running_lecture import running_lecture
-from tests.lectures.helpers import start_presentation
+from tests.lectures.helpers import FULL, start_presentation
+from tests.lectures.test_tiny_scenes import LEADER_AT
 
 TALL_DRAWING = """<svg xmlns="http://www.w3.org/2000/svg" width="300" height="4000">
 <rect width="300" height="4000"/><script>top.hasRun = true</script></svg>"""
@@ -54,7 +57,7 @@ def test_a_picture_fits_on_its_card_and_runs_no_script(page: Page, tmp_path: Pat
 def test_the_code_is_large_and_gives_way_to_the_next_step(page: Page):
     page.set_viewport_size({"width": 1280, "height": 720})
     page.emulate_media(reduced_motion="reduce")
-    with running_lecture("election") as app:
+    with running_lecture(FULL) as app:
         page.goto(app.window.address)
         expect(page.locator("#slide .qr-code")).to_be_visible()
         parts = app.presentation.parts
@@ -150,6 +153,25 @@ def test_an_early_press_shows_the_caption_instead_of_skipping_it(page: Page):
         assert lecture.position == 2
 
 
+def test_a_detour_on_the_tiny_edition_has_a_race_and_no_new_cluster(page: Page):
+    with running_lecture("election") as app:
+        page.goto(app.window.address)
+        expect(page.locator("#slide .qr-code")).to_be_visible()
+        app.call_later(app.execute, PageCommand("go_to", str(LEADER_AT + 1)))
+        caption = page.locator(".sentence > p").first
+        expect(caption).to_contain_text("commits its no-op")
+        expect(caption).to_be_in_viewport()
+        page.keyboard.press("w")
+        expect(page.get_by_role("button", name="Partition")).to_be_visible()
+        expect(page.get_by_role("button", name=re.compile("New cluster|PreVote"))).to_have_count(0)
+        for name in "Crash S2", "Play":
+            page.get_by_role("button", name=name).click()
+        expect(caption).to_contain_text("election timers run down")
+        expect(page.locator(".member.leader")).to_contain_text("term 2")
+        page.keyboard.press("Backspace")
+        expect(caption).to_contain_text("commits its no-op")
+
+
 def test_a_clicker_pages_through_the_slides(page: Page, tmp_path: Path):
     (tmp_path / "mine.txt").write_text("title: Mine\ncard: One\ncard: Two\ncard: Three")
     export_slides(str(tmp_path / "mine.txt"), str(tmp_path / "slides"))
@@ -167,7 +189,7 @@ def test_a_clicker_pages_through_the_slides(page: Page, tmp_path: Path):
 def test_a_result_stays_until_the_next_screen(page: Page):
     lecture = start_presentation("election")
     room = lecture.room
-    while room.answer is None or not isinstance(lecture.parts[lecture.position + 1], ActionPart):
+    while room.answer is None or not isinstance(lecture.parts[lecture.position + 1], FilmPart):
         lecture.go_forward()
     room.set_screen({"kind": "question"})
     with serve_room(room, port=0) as address:
@@ -180,7 +202,7 @@ def test_a_result_stays_until_the_next_screen(page: Page):
 
 
 def test_the_lectures_caption_returns_with_its_picture(page: Page):
-    with running_lecture("election") as app:
+    with running_lecture(FULL) as app:
         lecture = app.presentation
         page.goto(app.window.address)
         expect(page.locator("#slide .qr-code")).to_be_visible()

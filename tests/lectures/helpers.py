@@ -21,6 +21,8 @@ from tests.tui.terminal_user import screen_after
 
 SHORT = str(ROOT / "tests" / "released" / "b0fb9ffb" / "election.txt")
 """A copy of a released lecture, for tests that need questions at fixed positions."""
+FULL = str(ROOT / "tests" / "released" / "1c31617e" / "election.txt")
+"""The last release of that lecture that ran the full edition, as users' copies still do."""
 
 
 @cache

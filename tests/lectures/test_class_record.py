@@ -110,7 +110,7 @@ def run_class_command(
     screens: list[LectureApp] = []
     monkeypatch.setattr(command, "run_application", lambda screen: screens.append(screen) or 0)
     arguments = Namespace(lecture="election", anew=False, port=port, light=False, terminal=True)
-    vars(arguments).update({"host": None, "url": None} | options)
+    vars(arguments).update({"host": None, "tiny": None, "url": None} | options)
     assert command.give_lecture(arguments) == 0
     return screens[0]
 

@@ -9,7 +9,7 @@ from learnetcd.errors import UserError
 from learnetcd_lectures.lecturer.presenter import Presenter
 from learnetcd_lectures.page_commands import PageCommand, parse_page_command
 from learnetcd_lectures.parts import QuestionPart
-from tests.lectures.helpers import published_script, start_presentation
+from tests.lectures.helpers import FULL, published_script, start_presentation
 
 QUESTION = 4
 LEADING = 7
@@ -122,7 +122,7 @@ def test_going_back_past_the_no_op_setting_rejoins_the_lecture(way_back):
     assert (lecture.position, lecture.is_on_script) == (LEADING, True)
 
 
-@pytest.mark.parametrize(("name", "command"), [("majority", CRASH), ("election", FIGURE_8)])
+@pytest.mark.parametrize(("name", "command"), [("majority", CRASH), (FULL, FIGURE_8)])
 def test_figure_8_and_a_table_keep_their_setup(name, command):
     presenter = Presenter(start_presentation(name))
     presenter.act("next")

@@ -17,6 +17,8 @@ def go_to_caption(lecture, words):
 
 
 def shown_frame(lecture):
+    if lecture.film:
+        return lecture.film.beats[-1].after
     return LectureStage(lecture.controller.session.full(), lecture.spoilers).view().beat.after
 
 

@@ -8,7 +8,7 @@ from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lectures.emphasis import plain_text
 from learnetcd_lectures.parts import AnswerPart, Card, QuestionPart
 from learnetcd_lessons.content.chapter import chapters
-from tests.lectures.helpers import SHORT, lecture_app, start_presentation
+from tests.lectures.helpers import FULL, SHORT, lecture_app, start_presentation
 from tests.suite.tiers import IS_LONG
 from tests.tui.terminal_user import use
 
@@ -82,7 +82,7 @@ def test_a_show_of_hands_replaces_the_votes_from_phones():
 def test_a_detour_crashes_the_leader_unless_another_member_is_selected():
     async def scenario(user, lecture):
         await user.type("K")
-        members = lecture.controller.stage.view().beat.after.members
+        members = lecture.shown_run.view().beat.after.members
         assert [member.name for member in members if not member.up] == ["S2"]
 
     give(scenario, position=QUESTION + 3)
@@ -158,7 +158,7 @@ def test_the_tuis_keys_make_a_detour_that_the_pages_follow():
         await user.type("escape", "backspace", "right")
         assert (lecture.position, lecture.is_on_script) == (3, True)
 
-    give(scenario, position=2)
+    give(scenario, FULL, position=2)
 
 
 def test_the_students_see_a_detour_that_plays_by_itself():
@@ -170,7 +170,7 @@ def test_the_students_see_a_detour_that_plays_by_itself():
         shown = json.loads(lecture.room.public_events[-1])["shown"]
         assert shown["step"] == lecture.controller.session.view().step
 
-    give(scenario, position=2)
+    give(scenario, FULL, position=2)
 
 
 def test_the_tuis_stepping_keys_stop_at_a_question():

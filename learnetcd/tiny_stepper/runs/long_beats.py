@@ -102,11 +102,13 @@ def _with_evidence(beat: Beat, main: Moment, moments: Sequence[Moment]) -> Beat:
         replace(one, copies=copies.get(one.id)) if one.role == "leader" else one
         for one in beat.after.members
     )
+    # Several losses on one link would only cover each other.
+    lost = {(one.sender, one.receiver, one.kind): one for step in steps for one in step.after.lost}
     after = replace(
         beat.after,
         members=tuple(members),
         meters=tuple(meters.values()),
-        lost=tuple(message for step in steps for message in step.after.lost),
+        lost=tuple(lost.values()),
         shows_client=any(step.after.shows_client for step in steps),
     )
     return replace(beat, after=after, subjects=tuple(dict.fromkeys(subjects)))

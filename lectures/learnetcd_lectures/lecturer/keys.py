@@ -79,7 +79,7 @@ def meaning(key: str, presentation: Presentation, shown: Shown) -> Meaning:
         return KEYS[key]
     if key.isdecimal() and _takes_counts(presentation, shown):
         return "counts"
-    if shown == "picture" and not presentation.film:
+    if shown == "picture" and not presentation.is_recorded:
         return _meaning_on_picture(key, presentation)
     return SLIDE_KEYS.get(key, "stray")
 
@@ -100,6 +100,8 @@ def _meaning_on_picture(key: str, presentation: Presentation) -> Meaning:
         return "next"
     if presentation.is_voting and key in (*STEP_KEYS, *REVEALING_KEYS):
         return "stray"
+    if key == "n" and presentation.what_if:
+        return "next"  # a scene's next caption is not recorded ahead
     if key == "space" or (key in STEP_KEYS and presentation.is_question_pending):
         return "next"  # playing or stepping would run past the next question
     return "tui"

@@ -98,7 +98,8 @@ class Publisher:
     def _next_screen(self) -> object:
         """Preview the next key press, only once for each move, since it may replay a scene."""
         presentation = self._presentation
-        picture = presentation.controller.stage.chosen_picture
+        what_if = presentation.what_if
+        picture = what_if.picture if what_if else presentation.controller.stage.chosen_picture
         place = (presentation.position, presentation.record.is_away, picture)
         if self._preview is None or self._preview.place != place:
             self._preview = _Preview(place, preview_next_screen(presentation))

@@ -8,7 +8,6 @@ from typing import Any
 
 from learnetcd.stepping.stage import Stage
 from learnetcd.view_model.json_form import to_json
-from learnetcd.view_model.pictures import DATA
 from learnetcd_lectures.parts import AnswerPart, FilmPart, Part, QuestionPart
 from learnetcd_lectures.rehearsal import RehearsedLecture
 
@@ -29,13 +28,16 @@ def scene_boards(rehearsed: RehearsedLecture, scene: int) -> dict[str, Any]:
 
 
 def film_boards(parts: Sequence[Part]) -> list[dict[str, Any]]:
-    """The same for each film that shows Data. Any of its boards may get a question."""
-    boards: dict[str, list[object]] = {}
+    """The same for each film that has boards. Any of its boards may get a question."""
+    boards: dict[tuple[str, str], list[object]] = {}
     for part in parts:
         if isinstance(part, FilmPart) and (board := part.beats[-1].board):
             shown = {"board": to_json(board), "has_question": True}
-            boards.setdefault(part.title, []).append(shown)
-    return [{"title": title, "picture": DATA, "boards": own} for title, own in boards.items()]
+            boards.setdefault((part.title, part.picture), []).append(shown)
+    return [
+        {"title": title, "picture": picture, "boards": own}
+        for (title, picture), own in boards.items()
+    ]
 
 
 def _steps_with_question(rehearsed: RehearsedLecture, positions: slice) -> set[int]:

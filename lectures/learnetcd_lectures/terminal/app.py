@@ -72,6 +72,7 @@ class LectureApp(Application):
         self._seen: _Seen | None = None
         self._is_after_digit = False
         self._counts_field: Widget | None = None
+        self._follow_what_if()
 
     def on_mount(self) -> None:
         """Take input from the pages, and start polling for votes."""
@@ -92,7 +93,9 @@ class LectureApp(Application):
         if self.pane.tab in ("why", "code") and self.presentation.is_voting:
             self.pane.close()
             self.controller.notice = self.presentation.voting_notice
-        shows_why = self.presenter.shows_why if self.presentation.film else self.pane.tab == "why"
+        shows_why = (
+            self.presenter.shows_why if self.presentation.is_recorded else self.pane.tab == "why"
+        )
         if self._observe(shows_why) != self._seen:
             self.presenter.follow_terminal(shows_why=shows_why)
             self._seen = self._observe(shows_why)
@@ -103,7 +106,9 @@ class LectureApp(Application):
     def _observe(self, shows_why: bool) -> _Seen:
         controller = self.controller
         picture = controller.stage.chosen_picture
-        return _Seen(controller.session.view(), picture, shows_why, controller.explanation)
+        what_if = self.presentation.what_if
+        cluster = (what_if.run.number, what_if.run.moment) if what_if else controller.session.view()
+        return _Seen(cluster, picture, shows_why, controller.explanation)
 
     def screen_state(self) -> StageState:
         """The picture as the class may see it."""
@@ -117,7 +122,7 @@ class LectureApp(Application):
         )
         if page:
             return Parts(cover=page)
-        if self.presentation.film:  # a pane would describe the cluster behind it
+        if self.presentation.is_recorded:  # a pane would describe the cluster behind it
             return Parts(page=self.view.question_page())
         return super().screen_parts()
 
@@ -139,8 +144,8 @@ class LectureApp(Application):
         if self.presenter.playback.is_playing and name in ("q", "f1"):
             self.presenter.act("pause")  # the next beat would remove the response
         was_warned = self.controller.notice == QUIT_NOTICE
-        if not self.view.takes_tui_keys or was_warned:
-            self.controller.notice = ""
+        if not self.view.takes_tui_keys or was_warned or self.guest:
+            self.controller.notice = self.shown_player.notice = ""
         is_between_counts = self._is_after_digit and name in keys.COUNT_SEPARATORS
         self._is_after_digit = name.isdecimal() or (is_between_counts and name != "enter")
         if is_between_counts and self.presentation.is_on_script:
@@ -157,7 +162,7 @@ class LectureApp(Application):
             self.notes.toggle()
         elif name == "escape" and self._escape_moves_slide:
             self.view.is_slide_aside = not self.view.is_slide_aside
-        elif name == "enter" and self.player.has_selected_message:
+        elif name == "enter" and self.shown_player.has_selected_message:
             super().press(name)
         else:
             self._press_lecture_key(name)
@@ -167,7 +172,7 @@ class LectureApp(Application):
             return
         meaning = keys.meaning(name, self.presentation, self.view.shown)
         if meaning == "tui":
-            if name in keys.STEP_KEYS and not self.player.is_playing:
+            if name in keys.STEP_KEYS and not self.shown_player.is_playing:
                 self.presentation.prepare_step()
             super().press(name)
         elif meaning != "counts" and meaning != "stray":
@@ -185,12 +190,14 @@ class LectureApp(Application):
     @property
     def _escape_moves_slide(self) -> bool:
         view = self.view
-        is_taken = view.shows_notes or view.is_covered or self.pane.tab or self.player.selected
+        is_taken = (
+            view.shows_notes or view.is_covered or self.pane.tab or self.shown_player.selected
+        )
         return view.has_slide and not is_taken
 
     def click(self, target: Target) -> None:
         """A click in the picture sets a question aside, so that the TUI's keys work."""
-        if target.kind != "press" and self.presentation.film:
+        if target.kind != "press" and self.presentation.is_recorded:
             self.controller.notice = FILM_NOTICE
             self.redraw()
             return
@@ -278,12 +285,26 @@ class LectureApp(Application):
     def _stop_exploring(self) -> None:
         self.pane.close()
         self.player.skip_replay()
-        self.player.pause()
-        self.player.selected = None
+        self.shown_player.pause()
+        self.shown_player.selected = None
         self.view.is_slide_aside = False
 
+    def _follow_what_if(self) -> None:
+        """A scene of the tiny edition is shown by a guest, which moves the presenter's own run."""
+        what_if = self.presentation.what_if
+        if what_if is None or self.presentation.is_recorded:
+            self.guest = None
+            return
+        guest = self.guest
+        if guest is None or guest.player.run is not what_if.run:
+            guest = self.host(what_if.run)
+        guest.player.notice = ""
+        guest.player.controller.history = what_if.history
+        guest.player.controller.catch_up(what_if.picture)
+
     def _follow_presenter(self) -> None:
-        if self.presenter.shows_why and not self.presentation.film:
+        self._follow_what_if()
+        if self.presenter.shows_why and not self.presentation.is_recorded:
             self.show_explanation()
         if self.presentation.is_on_script:  # a detour may have opened a lesson, or predictions
             self.guide = None

@@ -77,7 +77,7 @@ class LectureView:
     @property
     def takes_tui_keys(self) -> bool:
         """Whether the terminal shows the cluster alone."""
-        return self.shown == "picture" and not self._presentation.film
+        return self.shown == "picture" and not self._presentation.is_recorded
 
     @property
     def is_covered(self) -> bool:
@@ -96,7 +96,9 @@ class LectureView:
         """Remove the spoilers from the TUI's state, and give it the lecture's hint and keys."""
         presentation = self._presentation
         run = presentation.shown_run
-        if presentation.film:
+        if presentation.what_if and not presentation.is_recorded:
+            run = presentation.what_if.run  # the diagram shows its single steps
+        elif presentation.film:
             view = run.view()
             why = view.beat.why if self._presenter.shows_why else ""
             state = StageState(view, History(run, view), aside=why, clock=" ", hides_answers=True)
@@ -106,7 +108,7 @@ class LectureView:
         if self.shown == "slide":  # an answer's explanation replaces the caption
             view = replace(view, beat=replace(view.beat, caption=presentation.spoilers.edit))
         history = History(run, view)
-        if presentation.film:  # it gets no timeline, on which a click could not rewind it
+        if presentation.is_recorded:  # it gets no timeline, on which a click could not rewind it
             view = replace(view, stops=view.stops[-1:], number=0)
         state = replace(state, view=view, history=history, hides_future=False)
         if not is_typing:
@@ -116,7 +118,7 @@ class LectureView:
         if self.hides_picture:
             return replace(state, notice="", hint="")
         marks = (*state.marks, self._mark())
-        return replace(state, marks=marks, notice=self._notice(), hint=self._hint())
+        return replace(state, marks=marks, notice=state.notice or self._notice(), hint=self._hint())
 
     def _mark(self) -> str:
         if self._presentation.record.is_away:

@@ -20,7 +20,7 @@ from learnetcd.views.pages.editions import add_code, page_of_beat
 from learnetcd.views.pages.page import Clause, Code, Page
 from learnetcd_lessons.content.chapter import chapter_by_number
 from learnetcd_lessons.terminal.pages import played
-from tests.lectures.helpers import rehearsed_lecture, start_presentation
+from tests.lectures.helpers import FULL, rehearsed_lecture, start_presentation
 
 pytestmark = [pytest.mark.plain("the compiled core cannot be traced"), pytest.mark.outside]
 
@@ -151,13 +151,13 @@ def test_four_in_five_steps_of_the_first_chapters_are_repeated():
 
 def test_nine_in_ten_steps_of_the_first_lecture_are_repeated(monkeypatch, tmp_path):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
-    runs = start_presentation("election").rehearsed.runs
+    runs = start_presentation(FULL).rehearsed.runs
     pages = [page for run in runs for page in pages_of(Stage(run))]
     assert sum(bool(page.method) for page in pages) >= 0.9 * len(pages) > 0
 
 
 def test_a_caption_about_rejected_votes_has_the_voters_code():
-    stages = map(Stage, rehearsed_lecture("election").runs)
+    stages = map(Stage, rehearsed_lecture(FULL).runs)
     beats = [(stage, beat) for stage in stages for beat in stage.beats()]
     pages = [page_of_beat(stage, beat) for stage, beat in beats if beat.topic == "log-behind"]
     assert {page.method for page in pages} == {"Raft.handle_vote_request"}

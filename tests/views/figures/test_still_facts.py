@@ -16,7 +16,7 @@ from learnetcd.views.figures.previews import NARROW
 from learnetcd_lectures.lecture import parse
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lectures.slides.deck import draw_slides
-from tests.lectures.helpers import rehearsed_lecture
+from tests.lectures.helpers import FULL, rehearsed_lecture
 from tests.samples.renderers import still_words
 from tests.samples.shipped import RUNS
 
@@ -45,7 +45,7 @@ def slides(lecture):
 @cache
 def slides_without_no_ops():
     """The lecture `election`, on a scene whose empty logs leave room for timers and labels."""
-    text = rehearsed_lecture("election").lecture.text.replace("leader-no-op", "first-leader")
+    text = rehearsed_lecture(FULL).lecture.text.replace("leader-no-op", "first-leader")
     lines = [line for line in text.splitlines() if not line.startswith(">")]
     return list(draw_slides(rehearse(parse("mine", "\n".join(lines))), Path()))
 

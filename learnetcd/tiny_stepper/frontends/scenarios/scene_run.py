@@ -32,6 +32,11 @@ def play_scene(scene: Scenario, copy: Path | None = None) -> ProgramRun:
     return run
 
 
+def play_only_on(copy: Path | None, scene: Scenario) -> ProgramRun:
+    """The same, but raise `UserError` if a caption would be untrue of the copy."""
+    return _play(scene, copy, ON_YOURS if copy else ON_OURS)
+
+
 def _play(scene: Scenario, copy: Path | None, title: str) -> ProgramRun:
     sources = read_sources(
         copy, snapshot_count=scene.snapshot_count, size=scene.size, v3=scene.v3, layers=scene.layers

@@ -45,7 +45,8 @@ export class Arrangement {
   /** Set the classes that say what the pane is for. @param {Script} script @param {Beat} beat */
   markPane(script, beat) {
     this.#stage.classList.toggle("has-stages", hasStages(script, beat));
-    this.#stage.classList.toggle("has-code", isFilm(script) || Boolean(script.is_tiny));
+    const offersCode = Boolean(script.is_tiny) && script.pane !== undefined; // a lecture has no pane
+    this.#stage.classList.toggle("has-code", isFilm(script) || offersCode);
   }
 
   /** Set the classes that say what the stage shows. @param {Script} script @param {Beat} beat */

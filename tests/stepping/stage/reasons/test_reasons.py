@@ -8,7 +8,7 @@ import pytest
 from learnetcd import Cluster
 from learnetcd.stepping.session.session import Subject
 from learnetcd.stepping.stage import Stage
-from tests.lectures.helpers import rehearsed_lecture
+from tests.lectures.helpers import FULL, rehearsed_lecture
 from tests.stepping.stage.captions.test_captions import WRITTEN, play
 from tests.stepping.stage.claims.advice import can_follow
 from tests.stepping.stage.claims.reasons import check_reasons
@@ -159,7 +159,7 @@ def test_an_ending_says_what_etcd_would_do_differently(script, caption, reason):
 
 
 def test_a_written_caption_has_the_reason_and_emphasis_of_the_event_that_it_names():
-    (run,) = rehearsed_lecture("election").runs
+    (run,) = rehearsed_lecture(FULL).runs
     beat = find(Stage(run), "Both reject S2")
     assert "S2's log ends with entry 1 from term 1" in beat.why
     assert {"entry-1-3", "entry-3-3"} <= set(beat.subjects)
