@@ -7,13 +7,14 @@
 It imports only `util` and `errors`, so it can be read and changed without either engine.
 Start with `model/beat.py`.
 
-    model/   the data: beats, frames, boards and sentences
-    labels/  shortens keys and values to fit a picture
-    code/    records which lines ran in a step
-    facts/   derives facts from frames, such as how many votes a candidate has
-    focus/   chooses what a picture shows beside its caption
-    store/   draws a store, and what its clients believe
-    layout/  arranges things in the same way for all painters
+    model/     the data: beats, frames, boards and sentences
+    labels/    shortens keys and values to fit a picture
+    code/      records which lines ran in a step
+    facts/     derives facts from frames, such as how many votes a candidate has
+    focus/     chooses what a picture shows beside its caption
+    store/     draws a store, and what its clients believe
+    requests/  draws each client's requests along time
+    layout/    arranges things in the same way for all painters
 
 Modules, in reading order: `wording` (the captions), `common_reasons` (Why), `clause_sentences` (the
 conditions of Raft's rules), `run` (moving through beats), `pictures` (their names), `inside` (the

@@ -10,7 +10,7 @@ from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.stories import in_context
-from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT
+from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT, REQUESTS
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.players.tiny_controller import TinyController
@@ -118,7 +118,7 @@ def test_another_picture_keeps_the_caption_and_the_code():
     controller = after_write(idle())
     controller.next()
     beat, outline = controller.view().beat, controller.outline
-    for picture in (INSIDE, LOGS, RAFT):
+    for picture in (INSIDE, LOGS, REQUESTS, RAFT):
         controller.press(KEYS_BY_NAME["tab"])
         view = controller.view()
         assert (view.picture, view.beat.caption) == (picture, beat.caption)

@@ -26,7 +26,8 @@ from learnetcd.etcd.store_v2 import timestamp
 from learnetcd.etcd.store_v2.errors import KEY_NOT_FOUND
 from learnetcd.etcd.store_v2.history import CAPACITY
 from learnetcd.etcd.store_v2.node import SECOND_NS
-from learnetcd.stepping.simulator.histories.history import SOME_VALUE, KeyResponse, Operation
+from learnetcd.stepping.simulator.histories.history import Operation
+from learnetcd.util.key_model import SOME_VALUE, KeyResponse
 
 Json = dict[str, Any]  # the JSON of a response
 WRITES = (Method.PUT, Method.POST, Method.DELETE)

@@ -36,6 +36,10 @@ def write_caption(moments: list[Moment], written: Written) -> None:
     moments[start:] = map(joined, moments[start:])
     written = written._replace(starts=tuple(starts))
     moments[-1] = replace(moments[-1], ends_round=True, written=written)
+    clients = tuple(request.client for request in moments[-1].requests)
+    for number, moment in enumerate(moments):
+        if moment.written:
+            moments[number] = replace(moment, written=moment.written._replace(clients=clients))
 
 
 def shown_round(moments: Sequence[Moment]) -> Round:

@@ -9,6 +9,7 @@ from dataclasses import replace
 from learnetcd.tiny_stepper.narration.beats.data import with_data
 from learnetcd.tiny_stepper.narration.beats.frames import client_of
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
+from learnetcd.tiny_stepper.narration.beats.requests import with_requests
 from learnetcd.tiny_stepper.narration.inside import with_inside
 from learnetcd.tiny_stepper.runs.long_beats import shown_round, with_caption
 from learnetcd.tiny_stepper.runs.request_rounds import ends_request, request_so_far
@@ -19,7 +20,7 @@ from learnetcd.view_model.focus.logs import with_log_grid
 from learnetcd.view_model.focus.order import with_focus
 from learnetcd.view_model.focus.subjects import Focus, named_entries
 from learnetcd.view_model.model import Beat, map_frames
-from learnetcd.view_model.pictures import DATA, INSIDE, LOGS, RAFT
+from learnetcd.view_model.pictures import DATA, INSIDE, LOGS, RAFT, REQUESTS
 
 
 def ends_press(moments: Sequence[Moment], number: int, picture: str) -> bool:
@@ -52,6 +53,8 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
         beat = _focused(without(beat, written.hides if picture == RAFT else ()), moments[-1])
     if picture == DATA:
         beat = with_data(beat, moments, member)
+    elif picture == REQUESTS:
+        beat = with_requests(beat, moments)
     elif picture == INSIDE:
         beat = with_inside(beat, moments, member)
     if written and written.labels:

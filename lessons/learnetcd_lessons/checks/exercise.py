@@ -140,7 +140,13 @@ class Method(Code):
     @property
     def module(self) -> str:
         """The module of the tiny edition that has the method, as a path without `.py`."""
-        modules = {"Log": "raft", "Store": "v3/store", "Watcher": "v3/watch", "Clocks": "v3/leases"}
+        modules = {
+            "Log": "raft",
+            "Store": "v3/store",
+            "Watcher": "v3/watch",
+            "Reads": "v3/reads",
+            "Clocks": "v3/leases",
+        }
         return modules.get(self.class_name, self.class_name.lower())
 
     @property

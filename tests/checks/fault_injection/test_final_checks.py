@@ -21,7 +21,8 @@ from learnetcd.checks.fault_injection.final_checks import run_final_checks
 from learnetcd.cli import check_cluster
 from learnetcd.etcd.api_v2.http import HttpResponse
 from learnetcd.etcd.member.request import KeyRequest, Method
-from learnetcd.stepping.simulator.histories.history import KeyResponse, Operation
+from learnetcd.stepping.simulator.histories.history import Operation
+from learnetcd.util.key_model import KeyResponse
 
 FIRST = ObservedEvent(7, "set", "/trial/0/a", "c1-1")
 SECOND = ObservedEvent(8, "set", "/trial/0/b", "c2-1")

@@ -11,8 +11,9 @@ from learnetcd.cli.check import draw_history, report_finding
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.request import KeyRequest, Method
 from learnetcd.stepping.session.session import Session
-from learnetcd.stepping.simulator.histories.history import KeyResponse, Operation, apply_operation
+from learnetcd.stepping.simulator.histories.history import Operation, apply_operation
 from learnetcd.stepping.simulator.recording import Recording
+from learnetcd.util.key_model import KeyResponse
 from learnetcd.util.linearizability import (
     LinearizabilityResult,
     Linearizable,

@@ -30,7 +30,6 @@ dependencies between keys, so the keys involved are not checked here.
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from enum import Enum
 from typing import NamedTuple
 
 from learnetcd.etcd.member.api_v3.v3_request import V3Command
@@ -44,34 +43,12 @@ from learnetcd.stepping.simulator.decisions import Decision
 from learnetcd.stepping.simulator.histories.v3_writes import WriteRecorder
 from learnetcd.stepping.simulator.setup import Setup
 from learnetcd.stepping.simulator.world import World
+from learnetcd.util.key_model import SOME_VALUE, KeyResponse, Value, apply_action
 from learnetcd.util.linearizability import (
-    IMPOSSIBLE,
     Impossible,
     LinearizabilityResult,
     check,
 )
-
-Value = str | None
-"""A key's value, or None if the key does not exist."""
-
-
-class Present(Enum):
-    """Some error responses reveal only that the key exists."""
-
-    SOME_VALUE = "some value"
-
-
-SOME_VALUE = Present.SOME_VALUE
-
-
-@dataclass(frozen=True, slots=True)
-class KeyResponse:
-    """The response that a client received."""
-
-    done: bool
-    """Whether the request succeeded."""
-    found: Value | Present
-    """The value of the key before the request; of a read, the value that was read."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,35 +94,7 @@ def apply_operation(value: Value, operation: Operation) -> Value | Impossible:
     >>> check([write, refused], apply_operation, None).finding.value
     'linearizable'
     """
-    request, response = operation.asked, operation.told
-    done = succeeds(value, request)
-    if response is not None and (response.done != done or not matches_value(value, response.found)):
-        return IMPOSSIBLE
-    return value_after(value, request) if done else value
-
-
-def succeeds(value: Value, request: KeyRequest) -> bool:
-    """Whether a request succeeds on a key with this value."""
-    if request.prev_exist is False:
-        return value is None
-    if value is None:
-        must_exist = request.method is not Method.PUT or request.prev_exist is True
-        return not must_exist and not request.prev_value
-    return request.prev_value in {"", value}
-
-
-def value_after(value: Value, request: KeyRequest) -> Value:
-    """The value of the key after a successful request."""
-    if request.method is Method.GET:
-        return value
-    return None if request.method is Method.DELETE else request.value
-
-
-def matches_value(value: Value, found: Value | Present) -> bool:
-    """Whether the response is consistent with the key having this value."""
-    if found is SOME_VALUE:
-        return value is not None
-    return value == found
+    return apply_action(value, operation.asked, operation.told)
 
 
 # --- histories of a run ---------------------------------------------------------------------------

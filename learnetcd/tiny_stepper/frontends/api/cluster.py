@@ -53,7 +53,7 @@ from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.util.signatures import signature
 from learnetcd.util.text import user_path
 from learnetcd.util.value_limits import MAX_CLOCK_MS
-from learnetcd.view_model.pictures import DATA, RAFT
+from learnetcd.view_model.pictures import DATA, RAFT, REQUESTS
 from learnetcd.views.figures.canvas.figure import Figure
 
 if TYPE_CHECKING:
@@ -365,11 +365,11 @@ class TinyCluster(TinyNetwork):
         )
 
     def show(self, picture: str | None = None) -> None:
-        """Display the player in a notebook, with the picture `raft` or, for v3's keys, `store`.
+        """Display the player in a notebook, with the picture `raft`, `history` or v3's `store`.
 
         Outside a notebook, print the members and their logs.
         """
-        pictures = (RAFT, DATA) if self._run.sources.is_whole else (RAFT,)
+        pictures = (RAFT, REQUESTS, DATA) if self._run.sources.is_whole else (RAFT, REQUESTS)
         if picture is not None and arguments.text("A picture", picture) not in pictures:
             raise unknown_name_error("picture", picture, pictures)
         if not hasattr(notebook.running_shell(), "kernel"):

@@ -141,6 +141,8 @@ class Written(NamedTuple):
     about: str = ""
     """The function whose step gives it its code and its reason, if that is not the last event."""
     hides: tuple[Hidden, ...] = ()
+    clients: tuple[str, ...] = ()
+    """The sender of each of the scene's requests, so that a picture has all rows from the start."""
     note: str = ""
     """The line below the caption."""
     starts: tuple[int, ...] = ()

@@ -77,11 +77,19 @@ def _name(packet: Packet) -> str:
 
 
 def calls_with_work(calls: Iterable[Call]) -> list[Call]:
-    """The first call of each function of the store and the watchers, unless it only dispatches."""
+    """The first call of each function of the store and the watchers, unless it only dispatches.
+
+    A `read_index` that returns at once counts too, because no wait or message would show it.
+    """
     first: dict[str, Call] = {}
     for call in calls:
         dispatches = any(isinstance(node, ast.Match) for node in call.ran)
         is_work = len(call.ran) > 1 and not dispatches and call.qualified_name != "Stream.poll"
-        if is_work and file_name(call.path) in STATE_MACHINE:
+        is_instant_index = call.function == "read_index" and not call.resumed_at and _returns(call)
+        if is_instant_index or (is_work and file_name(call.path) in STATE_MACHINE):
             first.setdefault(call.qualified_name, call)
     return list(first.values())
+
+
+def _returns(call: Call) -> bool:
+    return any(isinstance(node, ast.Return) for node in call.ran)

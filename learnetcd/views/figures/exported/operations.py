@@ -25,13 +25,9 @@ from typing import Any, NamedTuple, TypeAlias
 from learnetcd.errors import UserError
 from learnetcd.etcd.member.request import Method
 from learnetcd.stepping.simulator.formatting import request_text
-from learnetcd.stepping.simulator.histories.history import (
-    SOME_VALUE,
-    Operation,
-    Value,
-    apply_operation,
-)
+from learnetcd.stepping.simulator.histories.history import Operation, apply_operation
 from learnetcd.stepping.simulator.histories.v3_operation import V3Operation
+from learnetcd.util.key_model import SOME_VALUE, Value
 from learnetcd.util.linearizability import (
     Impossible,
     LinearizabilityResult,

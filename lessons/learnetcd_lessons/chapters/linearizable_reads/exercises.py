@@ -18,6 +18,7 @@ from learnetcd_lessons.checks.exercise import (
     Code,
     Hints,
     MakeIt,
+    Method,
     Option,
     Predict,
     Quiz,
@@ -84,6 +85,8 @@ def describe_stores(run: Run, missing: str) -> str:
 
 FOO_BAR_FOO = MakeIt(
     name="foo_bar_foo",
+    optional=True,
+    required_on="operator",
     letter="a",
     title="Produce a stale read",
     task="""
@@ -117,6 +120,8 @@ FIRST_WRITE = "elect S1; v3 put S1 x=1; settle; "
 
 FRESH_OR_OLD = Predict(
     name="fresh_or_old",
+    optional=True,
+    required_on="operator",
     letter="b",
     title="Current, stale or unavailable?",
     task="""
@@ -148,7 +153,7 @@ third client now reads x. What does it get?
             RESULTS,
             start=FIRST_WRITE + "cut 1|23; elect S2; v3 put S2 x=2; settle",
             then="v3 get S1 x; run 8 s",
-            why="S1's heartbeat cannot reach a majority, so it never confirms its leadership",
+            why="S1 cannot reach a majority, so it never confirms its leadership",
         ),
         Round(
             "All members applied x=2, and then S1 and S3 crashed. The client sends a serializable "
@@ -213,7 +218,7 @@ TOO_EARLY = BreakIt(
     title="A new leader that reads too early",
     task="""
 In this cluster, a new leader serves reads without first committing an entry from its own term. It
-still confirms its leadership with a round of heartbeats.
+still has a majority confirm that it leads.
 
 Make a linearizable read miss an acknowledged write, using at most 6 commands. Waiting is free. The
 cluster has no leader yet. You may use these commands:
@@ -225,7 +230,7 @@ cluster has no leader yet. You may use these commands:
     crash S2                      # stop a member
     restart S2                    # start it from its disk
 
-As in chapter 6, members don't store their commit index.
+These members don't store their commit index.
 """,
     hints=Hints(
         question="How can a member have a committed entry without knowing that it is committed?",
@@ -431,6 +436,38 @@ load balancer sends each request to a different member.
     check_run=check_monotonic_reads,
 )
 
+# --- your etcd ------------------------------------------------------------------------------------
+
+READ_INDEX = Method(
+    name="read_index",
+    letter="g",
+    optional_on="operator",
+    number=7,
+    title="Confirm the leader",
+    task="""
+In this `read_index`, a leader simply trusts its commit index. Check it as it is, and watch it serve
+a stale read. Then make the leader's branch safe, also just after an election. A read must succeed
+whenever a majority is up, and write nothing. The follower's branch is already correct.
+
+`await peers.ask(raft.peers, ConfirmLeader(peers.new_id()), count=n)` asks the others whether they
+are still in our term, and returns a dict of their replies once it has `n`. It returns early, with
+fewer, if the leader changes, and you must then start over. `raft.quorum` is the size of a majority
+of all members. `raft.log.term_at(index)` is the term of an entry, and `raft.term` is ours. To wait
+for a condition, `await self.member.stepped.wait()`, and then test it again.
+""",
+    hints=Hints(
+        question="A leader's commit index can miss an acknowledged write for two reasons. What are "
+        "they?",
+        rule="A leader first waits until it has committed an entry from its own term. It then has "
+        "a majority, itself included, confirm that it still leads (thesis §6.4).",
+        near_solution="Enter the leader's branch only if the entry at the commit index is from "
+        "this term; otherwise, the last branch waits. Ask for one reply less than the quorum, and "
+        "return only if you have that many.",
+    ),
+    class_name="Reads",
+    function="read_index",
+)
+
 # --- quizzes --------------------------------------------------------------------------------------
 
 
@@ -449,14 +486,14 @@ AT_THE_LEADER = Quiz(
         Wrong(
             "Only the current value, because all writes go through the leader.",
             belief="M3",
-            refuted_by="deposed-leader",
+            refuted_by="replaced-leader",
             because="The others elect S2 and commit a write, while S1 still serves reads.",
             correction="The majority can elect another leader, and write through that one.",
         ),
         Wrong(
             "Only an error, because the member can't reach a majority.",
             belief="",
-            refuted_by="deposed-leader",
+            refuted_by="replaced-leader",
             because="A serializable read needs no other member, so S1 responds from its own store.",
             correction="A serializable read needs no other member.",
         ),
@@ -528,10 +565,18 @@ CHAPTER = read_chapter(
     __name__,
     is_lettered=True,
     summary="Explain which reads can be stale, and what a linearizable read costs.",
-    exercises=(FOO_BAR_FOO, FRESH_OR_OLD, TOO_EARLY, SERVE_READ, READ_FORWARD, READ_OWN_WRITE),
+    exercises=(
+        FOO_BAR_FOO,
+        FRESH_OR_OLD,
+        TOO_EARLY,
+        SERVE_READ,
+        READ_FORWARD,
+        READ_OWN_WRITE,
+        READ_INDEX,
+    ),
     quizzes=(AT_THE_LEADER, NOT_THERE, AFTER_THE_QUESTION),
     statements=(
-        Statement("A serializable read can be stale, even at the leader.", "deposed-leader"),
+        Statement("A serializable read can be stale, even at the leader.", "replaced-leader"),
         Statement("A linearizable read needs a majority, but no log entry.", "linearizable-read"),
         Statement(
             "A new leader serves no linearizable read until it commits an entry from its own term.",

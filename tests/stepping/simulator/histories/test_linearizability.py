@@ -7,13 +7,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from learnetcd.etcd.member.request import KeyRequest, Method, ReadKind
-from learnetcd.stepping.simulator.histories.history import (
-    SOME_VALUE,
-    KeyResponse,
-    Operation,
-    apply_operation,
-    paths_overlap,
-)
+from learnetcd.stepping.simulator.histories.history import Operation, apply_operation, paths_overlap
+from learnetcd.util.key_model import SOME_VALUE, KeyResponse
 from learnetcd.util.linearizability import Impossible, Linearizable, check
 
 LINEARIZABLE, NOT, UNKNOWN = (

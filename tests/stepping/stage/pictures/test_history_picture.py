@@ -14,6 +14,7 @@ from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.pictures import history
 from learnetcd.stepping.stage.pictures.picture import BeatContext
 from learnetcd.view_model.model.board import Board
+from learnetcd.view_model.requests.chart import MAX_CLIENTS, MAX_COLUMNS
 from learnetcd.views.figures.images.board_layout import lay_out_boards
 from learnetcd.views.figures.images.board_routes import marker_x
 from learnetcd_lessons.content.chapter import chapter_by_number
@@ -46,8 +47,8 @@ def labels(board: Board) -> list[str]:
 def assert_well_formed(board: Board) -> None:
     parts = (*board.rows, *board.tiles, *board.lines, *board.markers, *board.arrows)
     assert len({part.id for part in parts}) == len(parts)
-    assert len(board.columns) <= history.MAX_COLUMNS
-    assert sum(row.card is not None for row in board.rows) <= history.MAX_CLIENTS
+    assert len(board.columns) <= MAX_COLUMNS
+    assert sum(row.card is not None for row in board.rows) <= MAX_CLIENTS
     assert all(0 <= tile.first <= tile.last < len(board.columns) for tile in board.tiles)
     cells = [(t.row, column) for t in board.tiles for column in range(t.first, t.last + 1)]
     assert len(set(cells)) == len(cells)

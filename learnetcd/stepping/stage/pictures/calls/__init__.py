@@ -1,4 +1,4 @@
 """The parts of the picture `history`.
 
-Modules, in reading order: `single_key`, `call`, `verdicts`, `columns`, `wording`.
+Modules, in reading order: `single_key`, `call`, `wording`.
 """

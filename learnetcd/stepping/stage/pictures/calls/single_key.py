@@ -25,8 +25,8 @@ from learnetcd.etcd.wire.rpcpb.kv import (
     TxnResponse,
 )
 from learnetcd.etcd.wire.rpcpb.values import KeyValue
-from learnetcd.stepping.simulator.histories.history import KeyResponse, Value
 from learnetcd.stepping.simulator.histories.v3_operation import parts_of
+from learnetcd.util.key_model import KeyResponse, Value
 from learnetcd.util.text import bytes_to_text
 
 

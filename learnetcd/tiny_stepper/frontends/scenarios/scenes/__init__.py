@@ -4,5 +4,5 @@ Each caption comes with the facts that make it true. Another correct design may 
 no copy must pass a scene. `catalog.scenes` finds all of them.
 
 Modules, in reading order: `steps`, `clients`, `elections`, `quorums`, `replication`, `retries`,
-`repair`, `safety`, `transactions`, `watches`, `leases`, `lecture`.
+`repair`, `safety`, `reads`, `transactions`, `watches`, `leases`, `lecture`.
 """

@@ -6,8 +6,8 @@ share a column exactly if their calls overlap in time.
 
 from collections.abc import Sequence
 
-from learnetcd.stepping.stage.pictures.calls.call import ClientCall
-from learnetcd.stepping.stage.pictures.calls.verdicts import Point
+from learnetcd.view_model.requests.history import Call
+from learnetcd.view_model.requests.verdicts import Point
 
 REQUEST, POINT, RESPONSE = range(3)
 """The kinds of event, in their order within a column. A point is where a call takes effect."""
@@ -16,7 +16,7 @@ REQUEST, POINT, RESPONSE = range(3)
 class Columns:
     """The column of each event. The last column is the present, which only open calls reach."""
 
-    def __init__(self, calls: Sequence[ClientCall], points: Sequence[Point]) -> None:
+    def __init__(self, calls: Sequence[Call], points: Sequence[Point]) -> None:
         """Pack the events from left to right."""
         events = [(call.start, REQUEST, number) for number, call in enumerate(calls)]
         events += [(point.time, POINT, number) for number, point in enumerate(points)]

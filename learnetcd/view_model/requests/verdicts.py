@@ -10,22 +10,22 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from itertools import accumulate
 
-from learnetcd.etcd.member.request import Method
-from learnetcd.stepping.simulator.histories.history import (
+from learnetcd.util.fast_dataclass import fast_dataclass
+from learnetcd.util.key_model import (
     SOME_VALUE,
-    Operation,
+    KeyAction,
+    KeyResponse,
     Present,
     Value,
-    apply_operation,
+    apply_action,
 )
-from learnetcd.stepping.stage.pictures.calls.call import ClientCall, StoreKey, may_change_key
-from learnetcd.util.fast_dataclass import fast_dataclass
 from learnetcd.util.linearizability import (
     IMPOSSIBLE,
     Impossible,
     Linearizable,
     check,
 )
+from learnetcd.view_model.requests.history import RECENT, Call, History, StoreKey
 
 MAX_SEARCH_STEPS = 3_000
 MARGIN = 0.1
@@ -43,7 +43,7 @@ INITIAL: tuple[State, int] = (UNSEEN, 0)
 class Point:
     """The instant at which a call takes effect, or the middle of a call that fits nowhere."""
 
-    call: ClientCall
+    call: Call
     time: float
     value: State
     """The value of the key after this point."""
@@ -55,62 +55,84 @@ class Point:
         return not self.is_valid and self.call.is_read
 
 
-def linearization_points(calls: Sequence[ClientCall], *, is_complete: bool) -> list[Point]:
+@fast_dataclass(frozen=True, slots=True, eq=False)
+class Operation:
+    """What the checker has to place: a call, or a duplicate of it."""
+
+    call: Call
+    asked: KeyAction
+    told: KeyResponse | None
+    called: float
+    returned: float | None
+    index: int
+    """The log index of an applied write; 0 for any other operation."""
+
+
+def linearization_points(history: History) -> list[Point]:
     """The points in time order. Keys that the checker cannot judge have none."""
-    by_key: dict[StoreKey, list[ClientCall]] = {}
-    for call in calls:
+    by_key: dict[StoreKey, list[Call]] = {}
+    for call in history.calls:
         if call.request:
             by_key.setdefault(call.store_key, []).append(call)
     points: list[Point] = []
-    for key_calls in by_key.values():
-        if not any(may_change_key(other, key_calls[0]) for other in calls):
-            points += _linearize_calls(key_calls, is_complete=is_complete)
+    for calls in by_key.values():
+        if history.is_judged(calls[0]):
+            points += _linearize_calls(calls, is_complete=history.total <= RECENT)
     return sorted(points, key=lambda point: point.time)
+
+
+def _operations(call: Call) -> Iterator[Operation]:
+    """The call itself, and then each duplicate."""
+    is_open = call.is_pending or call.has_unknown_outcome
+    if call.request is None or (is_open and call.has_written is False):
+        return  # even if it is committed, its comparison may have failed
+    if call.response is None and (call.is_read or call.is_rejected):
+        return  # it has neither changed the key nor revealed its value
+    first, *duplicates = (0,) if call.is_read or not call.applied_at else call.applied_at
+    end = None if is_open else call.end
+    yield Operation(call, call.request, call.response, call.start, end, first)
+    for index in duplicates:
+        yield Operation(call, call.request, None, call.start, None, index)
 
 
 class KeyModel:
     """The operations on one key, and the checker's model of it, with writes in log order."""
 
-    def __init__(self, calls: Sequence[ClientCall], *, is_complete: bool) -> None:
+    def __init__(self, calls: Sequence[Call], *, is_complete: bool) -> None:
         """`is_complete` says that the run has no earlier calls."""
         self.operations: list[Operation] = []
-        # The duplicates of a write are equal, so these two are keyed by `id(operation)`.
-        self.call_of: dict[int, ClientCall] = {}
-        self.index_of: dict[int, int] = {}
-        """The log index of an applied write; 0 for any other operation."""
         writes = [call for call in calls if not call.is_read and call.applied_at]
         finished = [call for call in writes if not (call.is_pending or call.has_unknown_outcome)]
         for call in calls:
-            for copy, operation in enumerate(call.operations()):
-                index = call.applied_at[copy] if call in writes else 0
+            for operation in _operations(call):
                 # An open write is over by the time that a later entry has been acknowledged.
-                ends = [later.end for later in finished if 0 < index < later.applied_at[0]]
+                ends = [
+                    later.end for later in finished if 0 < operation.index < later.applied_at[0]
+                ]
                 if operation.returned is None and ends and min(ends) > call.start:
                     operation = replace(operation, returned=min(ends))
                 self.operations.append(operation)
-                self.call_of[id(operation)] = call
-                self.index_of[id(operation)] = index
         self._written: set[State] = set()
         """The values that the key cannot have had at first, because a call writes them."""
         if is_complete:
             requests = (operation.asked for operation in self.operations)
-            self._written = {request.value for request in requests if request.method is Method.PUT}
+            self._written = {request.value for request in requests if request.method.value == "PUT"}
 
     def apply(self, state: tuple[State, int], op: Operation) -> tuple[State, int] | Impossible:
         """The value and the latest log index after an operation."""
         value, latest = state
-        index = self.index_of[id(op)]
-        if 0 < index < latest:
+        if 0 < op.index < latest:
             return IMPOSSIBLE
         if isinstance(value, Present):  # still unseen, so take the value from the response
             found = op.told.found if op.told else UNSEEN
             if found in self._written:
                 return IMPOSSIBLE
-            if isinstance(found, Present) and (op.told or op.asked.options):
+            is_conditional = op.asked.prev_value or op.asked.prev_exist is not None
+            if isinstance(found, Present) and (op.told or is_conditional):
                 return state  # the operation does not reveal it either
             value = None if isinstance(found, Present) else found
-        after = apply_operation(value, op)
-        return after if isinstance(after, Impossible) else (after, max(index, latest))
+        after = apply_action(value, op.asked, op.told)
+        return after if isinstance(after, Impossible) else (after, max(op.index, latest))
 
     def values(self, order: Sequence[Operation]) -> list[State] | None:
         """The value after each operation, or None if the order is invalid."""
@@ -136,10 +158,10 @@ class KeyModel:
                 rest = [other for other in order if other is not operation]
                 if self.values(rest) is not None:
                     order = rest
-        placed = set(map(id, order))
-        for operation in sorted(self.operations, key=lambda op: self.index_of[id(op)]):
-            is_missing = operation.returned is None and id(operation) not in placed
-            if is_missing and self.index_of[id(operation)]:
+        placed = set(order)
+        for operation in sorted(self.operations, key=lambda op: op.index):
+            is_missing = operation.returned is None and operation not in placed
+            if is_missing and operation.index:
                 order = self._with_write(order, operation)
         return order
 
@@ -155,19 +177,19 @@ class KeyModel:
         return order
 
 
-def _linearize_calls(calls: Sequence[ClientCall], *, is_complete: bool) -> list[Point]:
+def _linearize_calls(calls: Sequence[Call], *, is_complete: bool) -> list[Point]:
     model = KeyModel(calls, is_complete=is_complete)
     operations = model.operations
     misfits = []
     while (result := check(operations, model.apply, INITIAL, MAX_SEARCH_STEPS)).stuck:
-        misfits.append(model.call_of[id(result.stuck)])
+        misfits.append(result.stuck.call)
         operations = [operation for operation in operations if operation is not result.stuck]
     if result.finding is Linearizable.UNKNOWN:
         return []
     order = model.actual_order(result.order)
     values = model.values(order) or []
     placed = zip(order, _assign_point_times(order), values, strict=True)
-    points = [Point(model.call_of[id(operation)], time, value) for operation, time, value in placed]
+    points = [Point(operation.call, time, value) for operation, time, value in placed]
     return [*points, *_violation_points(misfits, points, is_complete=is_complete)]
 
 
@@ -185,7 +207,7 @@ def _assign_point_times(order: Sequence[Operation]) -> list[float]:
 
 
 def _violation_points(
-    misfits: Sequence[ClientCall], points: Sequence[Point], *, is_complete: bool
+    misfits: Sequence[Call], points: Sequence[Point], *, is_complete: bool
 ) -> Iterator[Point]:
     for call in misfits:
         time = call.end - MARGIN

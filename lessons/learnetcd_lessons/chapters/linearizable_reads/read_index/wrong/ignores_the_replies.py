@@ -1,0 +1,16 @@
+# gets: ends `peers.ask` without enough replies
+async def read_index(self) -> int:
+    raft, peers = self.member.raft, self.peers
+    while True:
+        if raft.role == "leader" and raft.log.term_at(raft.commit_index) == raft.term:
+            index, quorum = raft.commit_index, raft.quorum
+            question = ConfirmLeader(peers.new_id())
+            replies = await peers.ask(raft.peers, question, count=quorum - 1)
+            return index
+        elif raft.leader in raft.peers:
+            replies = await peers.ask([raft.leader], ForwardRead(peers.new_id()), count=1)
+            match [*replies.values()]:
+                case [ForwardReadReply(index=index)]:
+                    return index
+        else:
+            await self.member.stepped.wait()
