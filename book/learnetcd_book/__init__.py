@@ -17,7 +17,8 @@ claims), `api_reference`, `frames` (recorded runs that a reader can step through
 
 `site` adds Python to the pages, using `scene_pages`, `playground_page`, `teach_page`,
 `python_runtime`, `code_editor` and `notebook_lab`. The modules `in_page`, `storyboards`,
-`exercises_in_page`, `no_sockets`, `startup`, `source_archive` and `precompile` run in Pyodide.
+`exercises_in_page`, `tiny_in_page`, `threadless`, `browser_trio`, `no_sockets`, `startup`,
+`source_archive` and `precompile` run in Pyodide.
 """
 
 from learnetcd.util import edits

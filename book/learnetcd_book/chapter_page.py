@@ -320,7 +320,7 @@ def work_area_block(id_: str, exercise: Exercise) -> str:
         case OwnMember(run_simulation=None):
             return ""  # it needs real processes
         case Extension() | LabStage() | Method(class_name="Wal" | "Member"):
-            return ""  # trio doesn't run in a browser
+            return ""  # their checks need threads or processes
         case Code():
             attributes = f'class="work" data-label="{name_of(id_)}" data-writes="{id_}"'
             return f"<details {attributes}>{summary}</details>"

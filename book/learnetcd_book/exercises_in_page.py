@@ -33,7 +33,7 @@ from learnetcd_lessons.content.chapter import (
     exercise_by_id,
     exercise_or_none,
 )
-from learnetcd_lessons.grading import edited_raft, folder, folder_merge, member_file
+from learnetcd_lessons.grading import edited_raft, folder, folder_merge, member_file, my_etcd
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.grader_process import failing_run
 from learnetcd_lessons.grading.line_numbers import with_editor_lines
@@ -86,6 +86,21 @@ def progress() -> Progress:
     if not (LESSONS_FOLDER / folder.PROGRESS_FILE).exists():
         folder.write(LESSONS_FOLDER / folder.PROGRESS_FILE, folder.NO_PROGRESS)
     return Progress.read(LESSONS_FOLDER)
+
+
+def solved_methods() -> dict[str, str]:
+    """Return the reader's file for each method of the tiny edition that is solved, by ID."""
+    if not (LESSONS_FOLDER / folder.PROGRESS_FILE).exists():
+        return {}
+    current = progress()
+    paths = {id_: folder.path_of(LESSONS_FOLDER, id_) for id_ in my_etcd.methods()}
+    return {
+        id_: read_text(path, "answer")
+        for id_, path in paths.items()
+        if current.for_exercise(id_).done
+        and path.is_file()
+        and not folder.is_untouched(LESSONS_FOLDER, id_)  # it has been reset since
+    }
 
 
 def _prepare_folder() -> None:

@@ -6,6 +6,7 @@
     {"cluster": 1, "sandbox": {"do": "undo"}}                 a command for that cluster
     {"cluster": 1, "logs": "1 2 / 1", "code": "", "step": 0}    open a table of logs, or its run
     {"cluster": 1, "transcript": {"title": ..., "commands": [...]}}    open a chapter's transcript
+    {"cluster": 1, "scene": "split", "beat": 2, "picture": "raft"}    open a tiny scene, or move it
     {"cluster": 1, "hears": {"stage": {"do": "next"}}}        the reader pressed a button
     {"exercise": "3.3"}                                       a draft (`exercises_in_page`)
 
@@ -15,6 +16,7 @@ format that the widget's script sends and displays in a notebook.
 
 import json
 from dataclasses import replace
+from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.stepping.playground.sandbox import Sandbox
@@ -32,10 +34,15 @@ from learnetcd.views.widgets.stage_bridge import StageBridge
 from learnetcd.views.widgets.transcript import Transcript
 from learnetcd_book.storyboards import storyboard_from_json
 
+if TYPE_CHECKING:
+    from learnetcd_book.tiny_in_page import SceneInPage
+
 clusters: dict[int, StageBridge] = {}
 """The clusters of the page, by the numbers that the page gives them."""
 sandboxes: dict[int, PlaygroundBridge] = {}
 """The playground's clusters, numbered in the same way."""
+scenes: dict[int, SceneInPage] = {}
+"""The scenes of the tiny edition, likewise."""
 
 
 def reply(request: str) -> str:
@@ -72,6 +79,15 @@ def handle_request(request: dict[str, object]) -> dict[str, object]:
             return sandboxes[number].state()
         case {"cluster": int(number), "sandbox": dict(command)}:
             return sandboxes[number].execute(command)
+        case {"cluster": int(number), "scene": str(name), "beat": int(beat), "picture": str(shown)}:
+            from learnetcd_book.tiny_in_page import SceneInPage  # lazy import: it takes a second
+
+            if number not in scenes:
+                scenes[number] = SceneInPage(name)
+            scenes[number].go_to(beat, shown)
+            return scenes[number].state()
+        case {"cluster": int(number), "hears": dict(message)} if number in scenes:
+            return scenes[number].state() if scenes[number].bridge.handle_message(message) else {}
         case {"cluster": int(number), "hears": dict(message)}:
             if not clusters[number].handle_message(message):
                 return {}

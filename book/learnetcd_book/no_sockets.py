@@ -1,13 +1,13 @@
 """Stubs for packages that cannot run in a web page, which raise a clear error when used.
 
-Some exercises use real servers, so their modules import trio and other packages that need sockets
-or threads. In the browser, each such package is replaced by a file containing the line
+Some exercises use real servers, so their modules import packages that need sockets or a real
+system. In the browser, each such package is replaced by a file containing the line
 `STUB_SOURCE`, so that everything else can still be imported.
 """
 
 from learnetcd.errors import UserError
 
-STUB_FILES = ("trio.py", "httptools.py", "pwd.py")
+STUB_FILES = ("httptools.py", "pwd.py")
 """The stub files for the unavailable packages."""
 STUB_SOURCE = "from learnetcd_book.no_sockets import stub_attribute as __getattr__\n"
 

@@ -104,7 +104,7 @@ def write_notebooks(folder: Path, notebooks: dict[str, str]) -> None:
         notebook = join_lines(json.loads(text))
         for cell in notebook["cells"]:
             cell["metadata"]["trusted"] = True  # or Jupyter replaces its stored pictures with text
-        # A tutorial uses trio throughout, also in the cells that don't import it.
+        # A tutorial's cells depend on each other, and some need threads or sockets.
         is_tutorial = any(file == page.file_name for page in TUTORIALS)
         convert = tutorial_cell if is_tutorial else browser_cell
         notebook["cells"] = [convert(cell) for cell in notebook["cells"]]

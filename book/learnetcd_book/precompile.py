@@ -28,6 +28,10 @@ COMMON_REQUESTS: tuple[dict[str, object], ...] = (
     {"hears": {"stage": {"do": "run", "words": "etcdctl get x"}}},
     {"hears": {"stage": {"do": "show", "picture": "raft"}}},
 )
+TINY_REQUESTS: tuple[dict[str, object], ...] = (
+    {"scene": "split", "beat": 1, "picture": "raft"},
+    {"hears": {"stage": {"do": "tab", "words": "code"}}},
+)
 
 
 def add_bytecode(standard_library: str, source: str) -> None:
@@ -50,6 +54,8 @@ def rehearse_visit() -> None:
     page = import_module("learnetcd_book.in_page")
     for request in COMMON_REQUESTS:
         page.reply(json.dumps({"cluster": 0, **request}))
+    for request in TINY_REQUESTS:
+        page.reply(json.dumps({"cluster": 1, **request}))
 
 
 def imported_files(names: Iterable[str]) -> Iterator[str]:

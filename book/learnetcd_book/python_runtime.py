@@ -5,8 +5,8 @@
 Pyodide is CPython compiled for browsers. It is published as an npm package, so `npm` downloads it
 once and caches it. Alternatively, you can specify a folder that already contains its files.
 
-The simulator, sessions and pictures need only the standard library. The one other package that a
-page gets is PyYAML, with which a kubeadm node reads its manifests.
+The full edition's simulator and the pictures need only the standard library. A page also gets trio
+and h11 for the tiny edition, and PyYAML, with which a kubeadm node reads its manifests.
 """
 
 import hashlib
@@ -23,7 +23,7 @@ from pathlib import Path
 
 from learnetcd.errors import UserError
 from learnetcd.util.edits import is_replaced, read_original
-from learnetcd_book import no_sockets
+from learnetcd_book import browser_trio, no_sockets
 from learnetcd_book.source_archive import read_archive, write_archive
 
 PYODIDE = "314.0.8"
@@ -36,6 +36,8 @@ SOURCE = "learnetcd.tgz"
 """Our own packages. See `source_archive`."""
 WORKER_SCRIPTS = ("worker.js", "snapshot.js")
 PACKAGES = ("learnetcd", "learnetcd_tui", "learnetcd_lessons", "learnetcd_book")
+LIBRARIES = ("attrs", "h11", "idna", "outcome", "PyYAML", "sniffio", "sortedcontainers")
+"""With trio, whose dependencies most of them are. All work without a C extension."""
 OMITTED_FOLDERS = (
     "__pycache__",
     # The site already has the outputs of the chapters' cells, and the files of its own theme.
@@ -126,14 +128,17 @@ def copy_runtime(pyodide: Path, folder: Path) -> None:
 
 
 def pack_source(path: Path) -> None:
-    """Pack the installed learnetcd packages and PyYAML, along with stubs for the unavailable ones.
+    """Pack the installed learnetcd packages and their libraries, with stubs for unavailable ones.
 
     Bytecode in an existing archive is kept.
     """
     old = read_archive(path) if path.is_file() else {}
     contents = {name: content for name, content in old.items() if name.endswith(".pyc")}
     contents |= dict.fromkeys(no_sockets.STUB_FILES, no_sockets.STUB_SOURCE.encode())
-    contents |= pyyaml_files()
+    contents["trio.py"] = browser_trio.LOADER_SOURCE.encode()
+    contents.update(library_files("trio", f"{browser_trio.FOLDER}/"))
+    for library in LIBRARIES:
+        contents.update(library_files(library))
     for package in PACKAGES:
         contents.update(package_files(package))
     new = path.with_suffix(".new")
@@ -152,16 +157,14 @@ def package_files(package: str) -> Iterator[tuple[str, bytes]]:
                 yield name, file.read_bytes()
 
 
-def pyyaml_files() -> dict[str, bytes]:
-    """PyYAML's license and its modules, which also work without its C extension."""
-    contents = {}
-    for module in files("yaml").iterdir():
-        if module.name.endswith(".py"):
-            contents[f"yaml/{module.name}"] = module.read_bytes()
-    for file in distribution("PyYAML").files or ():
-        if file.name == "LICENSE":
-            contents["yaml/LICENSE"] = file.read_binary()
-    return dict(sorted(contents.items()))
+def library_files(library: str, prefix: str = "") -> Iterator[tuple[str, bytes]]:
+    """Yield the name and the contents of an installed library's licenses and modules."""
+    for file in distribution(library).files or ():
+        is_for_developers = not {"_tests", "tests", "_tools"}.isdisjoint(file.parts)
+        if file.name.startswith("LICENSE"):
+            yield f"licenses/{library}/{file.name}", file.read_binary()
+        elif file.suffix == ".py" and not is_for_developers:
+            yield prefix + file.as_posix(), file.read_binary()
 
 
 def precompile(node: str, folder: Path) -> None:

@@ -6,6 +6,7 @@ from itertools import pairwise
 
 import pytest
 
+from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_book.printed import chapter as printed
 from learnetcd_book.printed import document, markup
 from learnetcd_book.printed.predictions import predictions
@@ -82,7 +83,7 @@ def test_an_incident_is_explained_right_below_its_alert_and_its_evidence():
     for chapter in chapters():
         following = dict(pairwise(chapter.body()))
         for part, explanation in following.items():
-            if isinstance(part, lesson.ScenePart) and chapter.scene(part.scene).incident:
+            if isinstance(part, lesson.ScenePart) and part.scene in INCIDENTS:
                 evidence = ""
                 if explanation.fold == "The evidence":
                     evidence, explanation = markup.blocks(explanation.text), following[explanation]

@@ -143,7 +143,7 @@ def test_a_stage_below_the_fold_has_a_name_and_takes_the_focus(chapter):
     stages = chapter.locator("details.stage:visible")
     for stage in stages.all():
         expect(stage).to_have_accessible_name(re.compile(r"\w"))
-    stage = chapter.locator('details.stage[data-run="split"]').first
+    stage = chapter.locator('details.stage[data-run="tiny.split"]').first
     expect(stage.locator(".le-stage")).to_have_count(0)
     stage.focus()
     expect(stage.locator(".le-stage")).to_be_focused()

@@ -54,9 +54,9 @@ def test_an_experiment_says_once_whose_code_runs(lesson_folder, capsys):
     assert capsys.readouterr().out == "(On your etcd.)\n"
 
 
-def test_a_browser_runs_none_of_them():
+def test_a_browser_runs_all_of_them():
     cells = [cell for chapter in folders_with_cells() for cell in code_cells(chapter)]
-    assert {cell.runs_in_browser for cell in cells if "mine." in cell.code} == {False}
+    assert {cell.runs_in_browser for cell in cells if "mine." in cell.code} == {True}
 
 
 def test_the_collision_has_one_winner_whom_one_lost_message_changes(run_cells):

@@ -207,8 +207,9 @@ def test_a_browser_shows_the_stored_output_and_runs_nothing(name, tmp_path):
     assert any("```text" in cell["source"] for cell in cells)
 
 
-def test_a_cell_that_imports_trio_does_not_run_in_a_browser():
-    assert not Cell("import trio").runs_in_browser
+def test_a_cell_runs_in_a_browser_unless_it_needs_a_thread():
+    assert Cell("import trio").runs_in_browser
+    assert not Cell('lesson.use("lock")').runs_in_browser
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,6 @@ import threading
 import pytest
 import trio
 
-import learnetcd
 from learnetcd import OutcomeUnknownError, TimeLimitError, TinyCluster, UserError
 from learnetcd.tiny import member, raft
 from learnetcd.tiny_stepper.simulator.host import THREAD_NAME
@@ -157,14 +156,6 @@ def test_it_works_inside_another_trio_run():
         return TinyCluster().put("x", "1")
 
     assert trio.run(main) == 1
-
-
-def test_in_a_browser_it_can_be_imported_and_says_why_it_cannot_run(monkeypatch):
-    with monkeypatch.context() as patch:
-        patch.setattr("sys.platform", "emscripten")
-        unavailable = learnetcd.TinyCluster
-    with pytest.raises(UserError, match="cannot run in a browser"):
-        unavailable(seed=1)
 
 
 def test_five_members_survive_two_crashes():

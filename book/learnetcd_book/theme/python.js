@@ -145,7 +145,9 @@ function alive(first, request, told = () => {}, isLazy = false) {
       const isSeek = step !== request().step;
       if (isSeek) ({ step } = request());
       else ({ picture } = request());
-      reply = await ask({ cluster, hears: { stage: isSeek ? { do: "seek", step } : { do: "show", picture } } });
+      const hears = { stage: isSeek ? { do: "seek", step } : { do: "show", picture } };
+      // A tiny scene runs the reader's code, which may take other steps than the recording. So it goes by the beat.
+      reply = await ask({ cluster, ...(request().scene ? request() : { hears }) });
     }
     take(reply);
   };
@@ -164,7 +166,7 @@ function alive(first, request, told = () => {}, isLazy = false) {
     const { code } = reply;
     shown = reply.shown;
     tab = shown.stage?.pane?.name ?? "";
-    const next = { ...request(), code, step: shown.step, picture: shown.stage?.picture };
+    const next = { ...request(), code, step: shown.step, beat: shown.stage?.number, picture: shown.stage?.picture };
     request = () => next;
     tell();
     told(reply);
@@ -232,6 +234,7 @@ async function live(details) {
   // A page from disk reports at once that it has no Python, and an incident's page is of no use without it.
   const isLazy = !python && location.protocol !== "file:" && !details.closest(".on-call-page");
   let model;
+  let hasLink = Boolean(name || tries);
   if (tries) {
     // An exercise has no recording, and a required one is open without a click.
     if (isLazy && details.matches(".stage")) await untilPressed(details, "Solve this exercise here");
@@ -245,26 +248,29 @@ async function live(details) {
     const first = recorded(run);
     const opening = run.stage.stops[0].step;
     const disks = run.stage.layers.includes("disks");
-    const { code, title, storyboard, transcript } = run;
+    const { code, title, storyboard, transcript, scene } = run;
     const request = () => {
       const { step, stage } = first.get("shown");
-      return { code, title, storyboard, transcript, opening, disks, step, picture: stage.picture };
+      const place = { step, beat: stage.number, picture: stage.picture };
+      return { code, title, storyboard, transcript, scene, opening, disks, ...place };
     };
-    // A transcript's result stays until the reader acts, even if Python is running already.
-    model = alive(first, request, told, isLazy || Boolean(python && run.shows_result));
+    // Even if Python is running already, a transcript's result stays until the reader acts. So does the recording of
+    // a tiny scene, which would keep Python busy for seconds.
+    model = alive(first, request, told, isLazy || Boolean(python && (run.shows_result || scene)));
+    hasLink = !scene; // it has no share code
   } else {
     const [code, step] = (shared ?? decodeURIComponent(location.hash.slice(1))).split("@");
     if (!code) return saying("This URL has no share code after the #.");
     model = alive(saying(STARTS), () => ({ code, title, step: Number(step ?? LAST) }), told);
   }
   details.querySelector("summary").after(verdict); // above the cluster, so that it stays visible
-  if (name || tries) model.shareLink = link;
+  if (hasLink) model.shareLink = link;
   model.on("change:shown", () => details.classList.toggle("queuing", model.get("shown").stage?.notice === QUEUED));
   model.started.then(
     () => {
       details.classList.add("alive");
       // An incident has no pane, and the page of a shared run is about its link.
-      if (!model.shareLink || model.get("shown").stage?.incident) details.append(link);
+      if (!(name || tries) || model.get("shown").stage?.incident) details.append(link);
     },
     ({ message }) => {
       verdict.replaceChildren(...withCode(message));

@@ -119,7 +119,7 @@ addEventListener("message", ({ data: { id, request } }) => {
     const { page, files } = await started;
     if (request.tries) exercises.add(request.cluster);
     const usesFiles = request.cluster === undefined || exercises.has(request.cluster);
-    if (usesFiles) await files.load();
+    if (usesFiles || request.scene) await files.load(); // a scene only reads the reader's methods
     let reply;
     try {
       reply = page.reply(JSON.stringify(request));

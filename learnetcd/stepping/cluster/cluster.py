@@ -1,6 +1,5 @@
 """The simulated cluster, which adds settings, rewinding and the prompt to `BaseCluster`."""
 
-import sys
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from copy import copy
 from pathlib import Path
@@ -236,8 +235,6 @@ class Cluster(BaseCluster):
 
         After `limit_ms`, cancel the program and raise `TimeLimitError`.
         """
-        if sys.platform == "emscripten":
-            raise UserError("A program needs trio, which cannot run in a browser. Use a terminal.")
         from learnetcd.stepping.cluster.programs.program import Program  # lazy: it imports trio
 
         if not callable(function):

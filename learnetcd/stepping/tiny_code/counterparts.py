@@ -16,7 +16,7 @@ from learnetcd.stepping.tiny_code.real_step import (
 from learnetcd.tiny_stepper.drawing.excerpts.excerpt import Excerpts
 from learnetcd.view_model.code.view import TracedStep
 
-HAS_TRIO = sys.platform != "emscripten"
+HAS_THREADS = sys.platform != "emscripten"
 
 COUNTERPARTS = {
     "election:campaign": "start_election",
@@ -135,7 +135,7 @@ def _counterpart(real: RealStep, symbol: str) -> str:
     if isinstance(real.event, clients.RequestAnswered) and not real.box:
         store.request_of(real.event.request)  # or else it says what the tiny edition lacks
         if store.applied_requests(real):  # one caption covers both applying and responding
-            return "execute" if HAS_TRIO else "apply"
+            return "execute" if HAS_THREADS else "apply"
     place = _place(symbol)
     module, _, _ = place.partition(":")
     if place in READS or module in READS:
@@ -152,8 +152,8 @@ def _repeat(real: RealStep, function: str) -> Excerpts:
         return (raft.repeat(real, function),)
     if function == "apply":
         return (store.repeat(real),)
-    if not HAS_TRIO:
-        raise CannotRepeatError("needs trio here, which a browser lacks")
+    if not HAS_THREADS:
+        raise CannotRepeatError("needs a thread here, which a browser lacks")
     from learnetcd.stepping.tiny_code import member, wal  # lazy: they import trio
 
     steps = member.STEPS | wal.STEPS

@@ -9,5 +9,5 @@ Each folder imports only those above it:
 
 Modules, in reading order: `state`, `rosters`, `read_rounds`, `recovery`, `activity`, `machine`,
 `inbox`, `senders`, `tasks`, `client`; `v3_client`, `backups` and `jobs`;
-`safety`, `faults`, `world`; and its thread, `instrument` and `host`.
+`safety`, `faults`, `world`; and what runs it: `instrument`, `service`, `host`.
 """

@@ -1,10 +1,10 @@
-"""The host: a thread that runs trio for one world, and only while its caller waits.
+"""The host: runs trio for one world, and only while its caller waits.
 
     host = Host(sources, seed=1)
     host.call(World.load)
 
 A notebook and the TUI have event loops of their own, and a run must stand still between two
-presses of a key, so it cannot share their thread.
+presses of a key, so it gets a thread. A browser has no threads, so the site brings its own runner.
 """
 
 import builtins
@@ -12,52 +12,37 @@ import sys
 import weakref
 from collections.abc import Awaitable, Callable, Mapping
 from concurrent.futures import Future
-from contextlib import ExitStack, redirect_stderr, redirect_stdout, suppress
+from contextlib import redirect_stderr, redirect_stdout, suppress
+from importlib import import_module
 from queue import Empty, SimpleQueue
 from threading import Thread
-from typing import Any, NamedTuple, TextIO
+from typing import Any, Protocol
 
 import trio
-from trio.testing import MockClock
 
 from learnetcd.hooks.determinism import ordered_scheduling
-from learnetcd.tiny_stepper.simulator.instrument import Tracing
 from learnetcd.tiny_stepper.simulator.loading.guard import Guard, Place
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources
 from learnetcd.tiny_stepper.simulator.outside.debugging import Debugging, Question
-from learnetcd.tiny_stepper.simulator.outside.interception import intercepting
-from learnetcd.tiny_stepper.simulator.outside.log_handlers import LogHandlers, remove_handlers_of
-from learnetcd.tiny_stepper.simulator.system.hiding import Output, hidden
+from learnetcd.tiny_stepper.simulator.outside.interception import original_of
+from learnetcd.tiny_stepper.simulator.outside.log_handlers import remove_handlers_of
+from learnetcd.tiny_stepper.simulator.service import Job, Service
+from learnetcd.tiny_stepper.simulator.system.hiding import Output
 from learnetcd.tiny_stepper.simulator.world import World
+from learnetcd.util import platforms
 from learnetcd.util.debuggers import (
-    Console,
-    Editor,
     find_editor,
     honoring_breakpoints,
     is_in_debugger,
     lending_console,
 )
-from learnetcd.view_model import code as code_view
 
 THREAD_NAME = "tiny cluster"
+BROWSER_RUNNER = "learnetcd_book.threadless"
+"""A module with a `GuestRunner`. It is only named here, because the site is a layer above."""
 POLL_S = 0.1
 IDLE_POLLS = 20
 """After this many polls without a new line, the code is blocked. A frozen computer uses up one."""
-
-
-class Job(NamedTuple):
-    """A coroutine for the thread to run, with the debugger of its caller."""
-
-    function: Callable[[World], Awaitable[Any]]
-    future: Future[Any]
-    debugger: Console | Editor | None
-
-
-class Streams(NamedTuple):
-    """Where the caller prints."""
-
-    stdout: TextIO
-    stderr: TextIO
 
 
 class BlockedError(Exception):
@@ -68,18 +53,57 @@ class BlockedError(Exception):
         self.total_lines = total_lines
 
 
+class Caller:
+    """Where the caller of one job prints and reads."""
+
+    def __init__(self, stdout: Output, stderr: Output) -> None:
+        self.stdout = sys.stdout
+        self.stderr = sys.stderr
+        self.printed = ""
+        self._routes = (stdout, self.stdout), (stderr, self.stderr)
+
+    def print_output(self) -> None:
+        """Print what the world has written. From its thread, that would reach the wrong cell."""
+        for output, stream in self._routes:
+            if text := output.take():
+                print(text, end="", file=stream, flush=True)
+                self.printed += text
+
+    def ask(self, question: Question) -> None:
+        """Answer a call of `input`."""
+        self.print_output()
+        try:
+            with redirect_stdout(self.stdout), redirect_stderr(self.stderr):
+                answer = original_of(builtins, "input")(question.prompt)
+        except BaseException as error:  # Ctrl+C and the end of the input are for the debugger
+            question.answer.set_exception(error)
+        else:
+            question.answer.set_result(str(answer))
+
+
+class Runner(Protocol):
+    """A way to run a service."""
+
+    def run(self, job: Job, caller: Caller) -> None:
+        """Return once the job's future is done."""
+
+    def release(self) -> None:
+        """Let the world end. The garbage collector calls this, so it must not run the world."""
+
+    def join(self) -> None:
+        """Return once the released world has ended."""
+
+
 class Host:
-    """The caller's side of the thread, which ends when this object is closed or freed."""
+    """The caller's side of a world, which ends when this object is closed or freed."""
 
     def __init__(
         self, sources: Sources, seed: int, blocking: Mapping[Place, int] | None = None
     ) -> None:
         self._debugging = Debugging()
         self._guard = Guard(sources, blocking or {}, self._debugging)
-        self._jobs: SimpleQueue[Job | None] = SimpleQueue()
-        arguments = (sources, seed, self._guard, self._jobs)
-        self._thread = Thread(target=_run, args=arguments, name=THREAD_NAME, daemon=True)
-        self._finalize = weakref.finalize(self, self._jobs.put, None)
+        self._runner = _make_runner(Service(sources, seed, self._guard))
+        self._finalize = weakref.finalize(self, self._runner.release)
         self._finalize.atexit = False
         self.output = ""
         """What the last call printed, to either stream."""
@@ -87,13 +111,14 @@ class Host:
         self._stderr = Output()
 
     def call[Result](self, function: Callable[[World], Awaitable[Result]]) -> Result:
-        """Run a coroutine in the thread, and return its result."""
+        """Run a coroutine in the world, and return its result."""
         future: Future[Result] = Future()
-        streams = Streams(sys.stdout, sys.stderr)
+        caller = Caller(self._stdout, self._stderr)
         self.output = ""
         editor = find_editor()
         # An editor's debugger pauses this thread too, which then could not print.
-        self._stdout.destination, self._stderr.destination = streams if editor else (None, None)
+        self._stdout.destination = caller.stdout if editor else None
+        self._stderr.destination = caller.stderr if editor else None
         with (
             lending_console() as console,
             honoring_breakpoints(),
@@ -101,97 +126,84 @@ class Host:
             redirect_stdout(self._stdout),
             redirect_stderr(self._stderr),
         ):
-            if self._thread.ident is None:
-                self._thread.start()
-            self._jobs.put(Job(function, future, editor or console))
             try:
-                self._wait_for(future, streams)
+                self._runner.run(Job(function, future, editor or console), caller)
             finally:
                 if not future.done():  # it is blocked, or the user has pressed Ctrl+C
                     self._guard.is_abandoned = True
-                    remove_handlers_of(self._thread)
                     self._finalize()
-        self._print_output(streams)
+        caller.print_output()
+        self.output = caller.printed
         if self._debugging.exit:
             raise self._debugging.exit
         return future.result()
 
     def close(self) -> None:
-        """End the thread, and wait for it."""
+        """End the world, and wait for that."""
         self._finalize()
+        self._runner.join()
+
+
+def _make_runner(service: Service) -> Runner:
+    if not platforms.IS_BROWSER:
+        return ThreadRunner(service)
+    runner: Runner = import_module(BROWSER_RUNNER).GuestRunner(service)
+    return runner
+
+
+class ThreadRunner:
+    """Runs a service in a thread of its own, and notices if the student's code blocks that."""
+
+    def __init__(self, service: Service) -> None:
+        self._service = service
+        self._jobs: SimpleQueue[Job | None] = SimpleQueue()
+        self._thread = Thread(target=self._main, name=THREAD_NAME, daemon=True)
+
+    def run(self, job: Job, caller: Caller) -> None:
+        """Return once the job's future is done."""
+        if self._thread.ident is None:
+            self._thread.start()
+        inbox = self._service.guard.debugging.inbox
+        job.future.add_done_callback(lambda _: inbox.put(None))
+        self._jobs.put(job)
+        try:
+            self._wait_for(job.future, caller)
+        finally:
+            if not job.future.done():
+                remove_handlers_of(self._thread)
+
+    def release(self) -> None:
+        """Let the thread end."""
+        self._jobs.put(None)
+
+    def join(self) -> None:
+        """Wait for the thread."""
         self._thread.join()
 
-    def _print_output(self, streams: Streams) -> None:
-        """From the thread, it would reach the wrong notebook cell."""
-        for output, stream in (self._stdout, streams.stdout), (self._stderr, streams.stderr):
-            if text := output.take():
-                print(text, end="", file=stream, flush=True)
-                self.output += text
-
-    def _wait_for(self, future: Future[Any], streams: Streams) -> None:
-        guard = self._guard
+    def _wait_for(self, future: Future[Any], caller: Caller) -> None:
+        guard = self._service.guard
         idle_polls = 0
         total_lines = guard.total_lines
         while not future.done():
             with suppress(Empty):
-                if question := self._debugging.inbox.get(timeout=POLL_S):
-                    self._ask(question, streams)
+                if question := guard.debugging.inbox.get(timeout=POLL_S):
+                    caller.ask(question)
                 continue
             if not self._thread.is_alive():
                 raise RuntimeError("the tiny cluster's thread has ended")
             is_paused = is_in_debugger(sys._current_frames().get(self._thread.ident or 0))
             if is_paused:
-                self._print_output(streams)
-            is_idle = self._debugging.is_guarded and guard.total_lines == total_lines
+                caller.print_output()
+            is_idle = guard.debugging.is_guarded and guard.total_lines == total_lines
             idle_polls = idle_polls + 1 if is_idle and not is_paused else 0
             total_lines = guard.total_lines
             if idle_polls == IDLE_POLLS:
                 raise BlockedError(guard.place, total_lines)
 
-    def _ask(self, question: Question, streams: Streams) -> None:
-        self._print_output(streams)
-        try:
-            with redirect_stdout(streams.stdout), redirect_stderr(streams.stderr):
-                answer = input(question.prompt)
-        except BaseException as error:  # Ctrl+C and the end of the input are for the debugger
-            question.answer.set_exception(error)
-        else:
-            question.answer.set_result(answer)
+    def _main(self) -> None:
+        service = self._service
+        with service.guard.loops, service.tracing() as instrument:
+            trio.run(service.serve, self._next_job, clock=service.clock, instruments=[instrument])
 
-
-def _run(sources: Sources, seed: int, guard: Guard, jobs: SimpleQueue[Job | None]) -> None:
-    clock = MockClock()
-    shared_handlers = LogHandlers()
-    ending = ExitStack()
-
-    async def serve() -> None:
-        async with trio.open_nursery() as nursery:
-            world = World(sources, seed, guard, nursery, clock)
-            while job := jobs.get():  # this blocks all tasks, which is the point
-                await _run_job(world, shared_handlers, job)
-                del job  # it may refer to the host, which could then never be freed
-            ending.enter_context(intercepting(guard.debugging.breakpoints()))
-            ending.enter_context(hidden())  # the members' `finally` blocks are about to run
-            world.close()
-
-    # No beat shows the codec, and recording it would double the cost of a message.
-    unrecorded = sources.paths["codec"], sources.paths.get("v3.api")
-    texts = {path: text for path, text in sources.texts.items() if path not in unrecorded}
-    with guard.loops, ending, code_view.record(texts) as calls:
-        trio.run(serve, clock=clock, instruments=[Tracing(sources, guard, calls)])
-
-
-async def _run_job(world: World, handlers: LogHandlers, job: Job) -> None:
-    debugging = world.guard.debugging
-    debugging.begin_job(job.debugger)
-    replacements = [*debugging.breakpoints(), (builtins, "input", debugging.input)]
-    try:
-        with intercepting(replacements), handlers.attached():
-            result = await job.function(world)
-        job.future.set_result(result)
-    except Exception as error:  # the caller's thread raises it again
-        job.future.set_exception(error)
-    finally:
-        if not job.future.done():  # a failed task has cancelled this one
-            job.future.set_exception(RuntimeError("the tiny cluster's tasks have ended"))
-        debugging.inbox.put(None)
+    async def _next_job(self) -> Job | None:
+        return self._jobs.get()  # this blocks all tasks, which is the point

@@ -131,9 +131,9 @@ class Cell:
 
     @property
     def runs_in_browser(self) -> bool:
-        """Whether the site's Python, which has no plotting packages, sockets or trio, runs it."""
-        imports_trio = any(map(self.imports, ("trio", "learnetcd.client", "learnetcd.recipes")))
-        return not (self.is_plot or self.needs_unix or imports_trio or self.runs_my_etcd)
+        """Whether the site's Python, which cannot plot and has no sockets or threads, runs it."""
+        needs_thread = re.search(r"\blesson\.(use|kubernetes)\(|\bmine\.etcdctl\(", self.code)
+        return not (self.is_plot or self.needs_unix or needs_thread)
 
 
 @dataclass(frozen=True, slots=True)

@@ -22,10 +22,7 @@ def storyboard() -> dict[str, Any]:
 
 @cache
 def beats() -> list[Beat]:
-    """Run the walk, and return a beat (a captioned picture) for each step.
-
-    This needs trio, so it is impossible in a browser.
-    """
+    """Run the walk, and return a beat (a captioned picture) for each step."""
     from learnetcd.tiny_stepper.frontends.films.walk import record
 
     return record(storyboard()["steps"], storyboard()["seed"])

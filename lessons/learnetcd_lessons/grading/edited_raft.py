@@ -69,10 +69,7 @@ def editable_walk() -> dict[str, Any]:
         for edit in EDITS
         if edit.old in lines
     ]
-    try:
-        return walk.script() | {"edits": edits}
-    except ImportError:  # in a browser, a notebook begins with an edited run
-        return dict(edits[0]["script"])
+    return walk.script() | {"edits": edits}
 
 
 def run(text: str, number: int) -> dict[str, Any]:

@@ -80,7 +80,7 @@ def grade_code(chapter: Chapter, exercise: Code, path: Path) -> ExerciseResult:
     """Grade a learner's file in a separate process."""
     if sys.platform == "emscripten":  # no processes: the web page lets the reader stop their code
         if isinstance(exercise, Extension | Method) and not can_run_here(exercise):
-            return result_from_mistake("This exercise needs trio, which cannot run in a browser.")
+            return result_from_mistake("This exercise needs threads, which a browser lacks.")
         with redirect_stdout(StringIO()) as printed:
             result = grade_in_process(exercise, path)
         return replace(result, printed=printed.getvalue()[:MAX_OUTPUT_CHARS])

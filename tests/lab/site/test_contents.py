@@ -10,6 +10,7 @@ import pytest
 
 from learnetcd.cli.commands import COMMANDS
 from learnetcd.views.controller.glossary import GLOSSARY
+from learnetcd_book import frames
 from learnetcd_book.chapter_page import chapter_page
 from learnetcd_book.teach_page import PDF
 from learnetcd_lectures.catalogue import lecture_names
@@ -90,7 +91,7 @@ def test_cells_show_what_they_printed_and_scenes_their_runs(published: Path):
     assert "timeout (150, 155): median" in text
     assert 'alt="5 ms of randomness' in text
     assert text.count("<img ") == 4  # the roles, a run, the student's etcd and the plot
-    assert 'data-run="first-leader"' in text
+    assert 'data-run="tiny.first-leader"' in text
 
 
 def test_each_embedded_run_has_a_script_file(published: Path):
@@ -101,8 +102,9 @@ def test_each_embedded_run_has_a_script_file(published: Path):
     for chapter in chapters():
         text = (published / f"{chapter.slug}.html").read_text()
         unfolded = set(re.findall(r'data-run="([^"]+)"', text))
-        unfolded |= {*in_appendix} & {*chapter.referenced_scenes()}
-        assert unfolded == set(chapter.referenced_scenes())
+        runs = {frames.run_name(chapter, name) for name in chapter.referenced_scenes()}
+        unfolded |= {*in_appendix} & runs
+        assert unfolded == runs
         assert all((published / "_static" / "runs" / f"{name}.js").is_file() for name in unfolded)
         assert '<script defer="defer" src="_static/book.js' in text
 

@@ -170,7 +170,7 @@ sys.modules["trio"] = sys.modules["h11"] = None
 import {counterparts.__name__} as counterparts
 from learnetcd.stepping.stage import Stage
 from learnetcd.views.pages.editions import page_of_beat
-counterparts.HAS_TRIO = False
+counterparts.HAS_THREADS = False
 stage = Stage.open("one-write", api="scene")
 methods = {{page_of_beat(stage, beat).method for beat in stage.beats()}}
 assert {{"Raft.propose", "Raft.advance_commit", "Store.put"}} <= methods

@@ -9,7 +9,7 @@ Left out: after a breakpoint, nothing detects an endless loop until that task's 
 
 import sys
 from bdb import Bdb
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from queue import SimpleQueue
 from types import FrameType
@@ -49,6 +49,8 @@ class Debugging:
         """What the debugger has raised in order to end the program."""
         self.inbox: SimpleQueue[Question | None] = SimpleQueue()
         """Wakes up the caller's thread. None means that its call may have finished."""
+        self.deliver: Callable[[Question], None] = self.inbox.put
+        """Hands a question to the caller."""
         self.is_guarded = False
         """Whether the guard is watching the student's code."""
         self.has_traced = False
@@ -100,7 +102,7 @@ class Debugging:
         if self.is_guarded:
             raise Blocked
         question = Question(prompt, Future())
-        self.inbox.put(question)
+        self.deliver(question)
         return question.answer.result()
 
     def _start_console(self, bdb: Bdb, frame: FrameType | None = None) -> None:

@@ -17,7 +17,7 @@ from learnetcd_lessons.content.chapter import read_chapter
 
 
 def load_checks() -> ModuleType:
-    """Import the checks on first use: they need trio, which a browser can't import."""
+    """Import the checks on first use: most readers never need them."""
     return import_module(f"{__package__}.checks")
 
 
