@@ -14,6 +14,7 @@ Start with `model/beat.py`.
     focus/     chooses what a picture shows beside its caption
     store/     draws a store, and what its clients believe
     requests/  draws each client's requests along time
+    memory/    draws a member's memory and disk
     layout/    arranges things in the same way for all painters
 
 Modules, in reading order: `wording` (the captions), `common_reasons` (Why), `clause_sentences` (the

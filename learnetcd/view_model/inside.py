@@ -42,6 +42,7 @@ KEYS_WIDTHS = (18, 13, 10, 5)
 """The cells that a peer has for its keys, in each size of the map."""
 
 NOT_SYNCED = Text("not synced yet", "active")
+SKIPPED = Text("read skips it", "muted")
 ERASED = Text("erased by the crash", "bad")
 NO_KEYS = Text("no keys", "muted")
 NO_SNAPSHOT = Text("none yet", "muted")

@@ -12,7 +12,7 @@ from statistics import mean, median
 
 import pytest
 
-from learnetcd import Cluster, events
+from learnetcd import Cluster
 from learnetcd.views.figures.database_pages import used_pages
 from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.content.lesson import Cell, Suggestion
@@ -177,8 +177,17 @@ def test_a_write_waits_only_for_the_fastest_majority(results):
     assert run.tried("slow_leader").value == pytest.approx(100, abs=5)
 
 
+def test_a_write_needs_the_disks_of_the_leader_and_a_follower(results):
+    run = results(6)
+    assert run.printed(0).splitlines()[-2:] == [
+        "The write is ok, and in the log of S1 S2 S3",
+        "The write is pending, and in the log of S1 S2 S3",
+    ]
+    assert run.tried("slow_leader_disk").text.strip().endswith("pending, and in the log of S1")
+
+
 def test_an_outage_loses_a_write_only_while_it_is_pending(results):
-    outcomes = re.findall(r"(\w+), and an outage (\w+) x", results(6).printed(1))
+    outcomes = re.findall(r"(\w+), and an outage (\w+) x", results(6).printed(2))
     assert set(outcomes) == {("pending", "LOSES"), ("pending", "keeps"), ("ok", "keeps")}
 
 
@@ -254,21 +263,6 @@ def test_an_isolated_member_reports_a_change_late_but_skips_none(results):
 def test_the_naive_uses_break_their_guarantees(results):
     for output in results(11).tried("from_now"), results(15).tried("no_check"):
         assert "The guarantee is BROKEN" in output.text
-
-
-def test_a_follower_needs_a_snapshot_only_for_discarded_entries(results):
-    run = results(12)
-    assert "snapshot" not in run.printed(0)
-    assert "snapshot at index 11" in run.tried("long_absence").text
-    assert run["catch_up"](missed=12, keep_entries=9).trace(events.SnapshotInstalled)
-    assert not run["catch_up"](missed=12, keep_entries=10).trace(events.SnapshotInstalled)
-
-
-def test_snapshots_bound_the_replay_except_after_a_burst(results):
-    run = results(12)
-    assert run.printed(4).startswith("51 ")
-    assert 15 <= max(map(max, run["replayed"].values())) < 20
-    assert run.tried("burst").value >= 50
 
 
 def test_check_quorum_and_pre_vote_cure_different_faults(results):

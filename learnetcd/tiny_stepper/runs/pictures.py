@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from learnetcd.tiny_stepper.narration.beats.data import with_data
 from learnetcd.tiny_stepper.narration.beats.frames import client_of
+from learnetcd.tiny_stepper.narration.beats.memory import with_memory
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
 from learnetcd.tiny_stepper.narration.beats.requests import with_requests
 from learnetcd.tiny_stepper.narration.inside import with_inside
@@ -20,7 +21,7 @@ from learnetcd.view_model.focus.logs import with_log_grid
 from learnetcd.view_model.focus.order import with_focus
 from learnetcd.view_model.focus.subjects import Focus, named_entries
 from learnetcd.view_model.model import Beat, map_frames
-from learnetcd.view_model.pictures import DATA, INSIDE, LOGS, RAFT, REQUESTS
+from learnetcd.view_model.pictures import DATA, INSIDE, LOGS, MEMORY, RAFT, REQUESTS
 
 
 def ends_press(moments: Sequence[Moment], number: int, picture: str) -> bool:
@@ -57,6 +58,8 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
         beat = with_requests(beat, moments)
     elif picture == INSIDE:
         beat = with_inside(beat, moments, member)
+    elif picture == MEMORY:
+        beat = with_memory(beat, moments, member)
     if written and written.labels:
         beat = with_labels(beat, written.labels)
     if picture == LOGS:  # its rows take the members' labels

@@ -148,7 +148,10 @@ def test_a_v3_cluster_opens_in_data_where_a_beat_is_a_request():
         return script["beats"][script["number"] - script["first"]]
 
     script = command(bridge, "select")
-    assert (script["picture"], list(script["pictures"])) == ("store", ["raft", "store", "history"])
+    assert (script["picture"], list(script["pictures"])) == (
+        "store",
+        ["raft", "store", "disk", "history"],
+    )
     assert [tile.text for tile in bridge.still_beat().board.tiles] == ["1", "2"]
     command(bridge, "seek", step=script["stops"][script["number"] - 1]["step"])
     assert cluster.leader.store == {"x": "1"}

@@ -20,7 +20,7 @@ from learnetcd.stepping.stage.pictures import contents
 from learnetcd.stepping.stage.pictures.picture import BeatContext, Picture
 from learnetcd.stepping.stage.reasons.disks import FILE_SIZE
 from learnetcd.util.text import count
-from learnetcd.view_model.facts.boards import build_board, format_contents
+from learnetcd.view_model.facts.boards import LINE_LENGTH, build_board, format_contents
 from learnetcd.view_model.model.board import (
     RECORD_AXIS,
     Board,
@@ -76,7 +76,7 @@ def _database_rows(member: Member, group: str) -> list[BoardRow]:
     if 0 < quota < size:
         size_note = Text(f"{size:,} bytes: over the quota", "bad")
     alarm = Text("NOSPACE: no writes", "bad") if member.v3.store.alarms else Text("none")
-    current = format_contents(contents.v3_contents(member.v3.store), contents.LINE_LENGTH)
+    current = format_contents(contents.v3_contents(member.v3.store), LINE_LENGTH)
     return [
         BoardRow("file", "file", group=group, notes=notes),
         BoardRow("size", "file size", group=group, notes=(size_note,)),

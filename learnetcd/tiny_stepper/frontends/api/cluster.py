@@ -53,7 +53,7 @@ from learnetcd.tiny_stepper.simulator.state import newest_roster
 from learnetcd.util.signatures import signature
 from learnetcd.util.text import user_path
 from learnetcd.util.value_limits import MAX_CLOCK_MS
-from learnetcd.view_model.pictures import DATA, RAFT, REQUESTS
+from learnetcd.view_model.pictures import DATA, MEMORY, RAFT, REQUESTS
 from learnetcd.views.figures.canvas.figure import Figure
 
 if TYPE_CHECKING:
@@ -365,11 +365,13 @@ class TinyCluster(TinyNetwork):
         )
 
     def show(self, picture: str | None = None) -> None:
-        """Display the player in a notebook, with the picture `raft`, `history` or v3's `store`.
+        """Display the player in a notebook, in the picture `raft`, `history`, `disk` or `store`.
 
         Outside a notebook, print the members and their logs.
         """
-        pictures = (RAFT, REQUESTS, DATA) if self._run.sources.is_whole else (RAFT, REQUESTS)
+        pictures = [RAFT, REQUESTS, MEMORY]
+        if self._run.sources.is_whole:
+            pictures.append(DATA)
         if picture is not None and arguments.text("A picture", picture) not in pictures:
             raise unknown_name_error("picture", picture, pictures)
         if not hasattr(notebook.running_shell(), "kernel"):

@@ -36,6 +36,8 @@ class Scenario:
     """Whether it needs whole members, and for what: the v3 API, or the rest of v2."""
     edit: tuple[str, str] | None = None
     """For a naive attempt, which may violate an invariant: some code, and its replacement."""
+    is_unsafe: bool = False
+    """Whether it breaks an assumption of Raft's, so that even correct code violates one."""
     logs: GivenLogs | None = None
     """What the members' disks have at the start, in a row for each of the `size` members."""
     title: str = ""
@@ -63,6 +65,7 @@ class Settings(TypedDict, total=False):
     v3: bool
     layers: bool
     edit: tuple[str, str]
+    is_unsafe: bool
     logs: GivenLogs
     picture: str
     member: str

@@ -108,7 +108,7 @@ class Trial:
         violation = moment.beat.after.violation or self._changed_vote
         if self._driver.awaits_lost_write and not violation.startswith(LOST_WRITE):
             return
-        if violation and not self._scenario.edit:
+        if violation and not (self._scenario.edit or self._scenario.is_unsafe):
             situation = self._driver.situation if moment.beat.kind == "response" else ""
             raise ScenarioFailedError(f"{violation} {situation}".rstrip())
 

@@ -35,6 +35,7 @@ class Details:
     tasks: tuple[str, ...]
     now_ms: int
     uses_v3: bool
+    has_frequent_snapshots: bool
 
     def __getitem__(self, topic: Topic) -> list[str]:
         match topic:
@@ -50,7 +51,8 @@ def details_of(machine: Machine) -> Details:
     """Describe a member as it is now."""
     tasks = tuple(map(sys.intern, _tasks(machine)))  # most steps repeat the same lines
     world = machine.world
-    return Details(machine.state, machine.files, tasks, world.now_ms, world.uses_v3)
+    is_frequent = world.sources.snapshot_count is not None
+    return Details(machine.state, machine.files, tasks, world.now_ms, world.uses_v3, is_frequent)
 
 
 def _store(state: State, now_ms: int, *, uses_v3: bool) -> list[str]:

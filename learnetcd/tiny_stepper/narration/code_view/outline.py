@@ -9,7 +9,7 @@ step, so they change all at once: at the caption's call, or at the first message
 """
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import partial
 
@@ -33,10 +33,12 @@ from learnetcd.tiny_stepper.simulator.tasks import (
 )
 from learnetcd.tiny_stepper.simulator.world import Packet
 from learnetcd.view_model.code import Call, CodeView, call_of, most_relevant
+from learnetcd.view_model.code.landmarks import Landmark
 from learnetcd.view_model.code.task_outline import OutlineItem, TaskOutline, WaitingTask
 
 SETUP = ("__init__", "check_tail", "open_directory")
 """Constructors, and the guards that `Wal.__init__` calls."""
+SENDS_SNAPSHOT = Landmark(calls="InstallSnapshot")
 PLUMBING = {
     "server.py",
     "cluster/urls.py",
@@ -178,7 +180,15 @@ def _events_of_task(
             continue
         if busiest := _busiest([call for call in starts if call.path == path]):
             kept.append(starts[busiest])
+    kept += (starts[call] for call in _snapshot_calls(step, starts))
     return [event for event in [*resumptions, *events, *stack] if event in kept]
+
+
+def _snapshot_calls(step: Step, calls: Iterable[Call]) -> list[Call]:
+    """A snapshot is taken along with a commit, and sent on a tick. Those would hide its calls."""
+    has_compacted = step.cause == "message" and step.new.log.snapshot != step.old.log.snapshot
+    names = ("Member.take_snapshot", "Log.compact") if has_compacted else ()
+    return [call for call in calls if call.qualified_name in names or SENDS_SNAPSHOT.line_in(call)]
 
 
 def _suspended_calls(machine: Machine, task: Task) -> list[TaskEvent]:

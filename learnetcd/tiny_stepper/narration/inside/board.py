@@ -56,7 +56,8 @@ def with_inside(
     if request and request.response.state != "waiting":
         is_over = steps_of(request, moments)[-1] < beat.first
         beat = without_past_steps(beat) if is_over else beat
-    if member or not beat.focus or board.member in beat.focus:
+    # A scene stays inside the member that has the request.
+    if member or beat.written_caption or not beat.focus or board.member in beat.focus:
         return beat
     name = list(moments[-1].states)[beat.focus[0] - 1]
     has_effect = outline is None or outline.selected.has_changed

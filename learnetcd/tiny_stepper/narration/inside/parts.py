@@ -22,6 +22,7 @@ from learnetcd.view_model.inside import (
     NOT_SYNCED,
     PARTS,
     RAFT,
+    SKIPPED,
     SNAPSHOT,
     STORE,
     WAL,
@@ -62,7 +63,11 @@ def _client_row(request: Request | None) -> BoardRow:
     status = STATUSES.get(request.response.state, ())
     if request.missed:
         status = (Text("got a stale value", "bad"),)
-    return BoardRow(CLIENT, request.client, Card((Text(request.label, style="code"), *status)))
+    label = request.label
+    if request.is_local:  # or the picture would teach that every get skips Raft
+        label = Label("local ", label.without_options if request.v3 else label, verb=label.verb)
+    card = Card((Text(label, style="code"), *status), "bad" if request.missed else "plain")
+    return BoardRow(CLIENT, request.client, card)
 
 
 def _part_rows(now: Moment, route: Route, request: Request | None, *, v3: bool) -> list[BoardRow]:
@@ -81,6 +86,8 @@ def _part_rows(now: Moment, route: Route, request: Request | None, *, v3: bool) 
     role = "paused" if state.name in now.faults.paused else _role(state)
     row = BoardRow("", "", group=f"inside {state.name} ({role})", member=now.id_of(state.name))
     notes = {RAFT: _fate(now, route)}
+    if request and request.is_local:
+        notes = dict.fromkeys((RAFT, WAL), (SKIPPED,))
     return [
         replace(
             row,
@@ -95,8 +102,12 @@ def _part_rows(now: Moment, route: Route, request: Request | None, *, v3: bool) 
 
 
 def _waiting(now: Moment, name: str, request: Request | None) -> Holding:
+    def text(sent: Request) -> Label:
+        is_other = request is not None and sent.client != request.client
+        return Label(f"{sent.client}: ", sent.label) if is_other else sent.label
+
     items = (
-        Item(sent.label, "active", is_own=sent is request)
+        Item(text(sent), "active", is_own=sent is request)
         for sent in now.requests
         if sent.name == name and sent.response.state == "waiting"
     )

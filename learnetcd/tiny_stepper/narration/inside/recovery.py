@@ -5,7 +5,7 @@
 Like a request's, these boxes come from comparing the member's states, and are numbered in order.
 """
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
 from learnetcd.tiny_stepper.narration.beats.moment import Moment
@@ -61,24 +61,44 @@ def snapshot_route(moments: Sequence[Moment], name: str, since: int) -> Route | 
     return route
 
 
-def _add_boxes(route: Route, old: State, new: State) -> None:
+def moves_between(old: State, new: State) -> Iterator[tuple[str, range]]:
+    """What a step has moved into a recovering member's log and store, with the entries' indexes."""
+    covered = range(1, new.log.snapshot.index + 1)
     if not old.is_up:
-        route.add(RAFT, "read", [WAL])
+        yield "read", range(covered.stop, new.log.last_index + 1)
         if new.applied_index:
-            route.add(STORE, "load", [SNAPSHOT])
+            yield "load", covered
         return
-    is_follower = new.role == "follower"
+    fetched = [entry.index for entry in new.log.entries if not old.log.holds(entry)]
     if _installs_snapshot(old, new):
-        route.add(RAFT, "fetch", [new.leader], label="snapshot")
-    elif is_follower and not all(map(old.log.holds, new.log.entries)):
-        route.add(RAFT, "fetch", [new.leader], label="entries")
+        yield "transfer", covered
+    elif new.role == "follower" and fetched:
+        yield "fetch", range(fetched[0], fetched[-1] + 1)
     elif new.commit_index > old.commit_index:
-        route.add(RAFT, "commit", [new.leader if is_follower else RAFT], label="commit")
+        yield "commit", range(old.commit_index + 1, new.commit_index + 1)
+    if old.applied_index < old.log.snapshot.index <= new.applied_index:
+        yield "install", covered
+    elif new.applied_index > old.applied_index:
+        yield "apply", range(old.applied_index + 1, new.applied_index + 1)
+
+
+def _add_boxes(route: Route, old: State, new: State) -> None:
+    moves = dict(moves_between(old, new))
+    if "read" in moves:
+        route.add(RAFT, "read", [WAL])
+    if "load" in moves:
+        route.add(STORE, "load", [SNAPSHOT])
+    if "transfer" in moves:
+        route.add(RAFT, "fetch", [new.leader], label="snapshot")
+    if "fetch" in moves:
+        route.add(RAFT, "fetch", [new.leader], label="entries")
+    if "commit" in moves:
+        route.add(RAFT, "commit", [new.leader if new.role == "follower" else RAFT], label="commit")
     if any(not old.durable.holds(entry) for entry in new.durable.entries):
         route.add(WAL, "fsync", [RAFT])
-    if old.applied_index < old.log.snapshot.index <= new.applied_index:
+    if "install" in moves:
         route.add(STORE, "install", [SNAPSHOT])
-    elif new.applied_index > old.applied_index:
+    if "apply" in moves:
         route.add(STORE, "apply", [RAFT])
 
 

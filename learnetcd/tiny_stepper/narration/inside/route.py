@@ -26,6 +26,7 @@ from learnetcd.view_model.inside import (
     WAL,
     stage_id,
 )
+from learnetcd.view_model.labels import pair_label
 from learnetcd.view_model.model.board import BoardArrow, StepVerb, Tile, Tone
 
 
@@ -227,6 +228,8 @@ class Route:
             if request.missed:
                 tone = "bad"
             text = request.response.text
+            if request.verb == "get" and request.key and text == request.response.value:
+                text = pair_label(request.key.removeprefix("/"), text)
             self.tiles[RESULT] = Tile(RESULT, CLIENT, column, column, text, tone, verb="result")
             self.arrows.append(BoardArrow(f"{respond} to {RESULT}", respond, RESULT))
 

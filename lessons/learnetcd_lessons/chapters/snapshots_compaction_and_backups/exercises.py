@@ -428,8 +428,8 @@ MAY_IT_FORGET = Quiz(
             "All of them, until S3 has acknowledged them.",
             belief="M19",
             refuted_by="shrinking-log",
-            because="In a similar case with a short log, S3 has no entries, yet the others discard "
-            "four of them.",
+            because="In a similar case with a short log, S3 lacks four entries, yet the others "
+            "discard them.",
             correction="Each member compacts its log without waiting for the others.",
         ),
         Wrong(

@@ -78,6 +78,8 @@ def check_write_step_order(module: ModuleType) -> str:
 
 NINE_STATIONS = Code(
     name="nine_stations",
+    optional=True,
+    required_on="operator",
     title="Order the write path",
     task="""
 A client sends a write to the leader of a three-member cluster. One follower is down, so only the

@@ -34,8 +34,8 @@ SURVIVES = Predict(
     title="What survives a crash?",
     task="""
 A member loses power and restarts at once. Which of these eight things does it still have, before it
-hears from any other member? These members persist only what Raft requires, which is less than etcd
-does, and their disks keep only what was synced.
+hears from any other member? These members of the full edition persist only what Raft requires,
+like the core of your etcd, and their disks keep only what was synced.
 """,
     hints=Hints(
         question="Would forgetting it break a promise? Could the member learn it again?",
@@ -132,6 +132,8 @@ def describe_copies(run: Run) -> str:
 
 LOST_WRITE = BreakIt(
     name="lost_write",
+    optional=True,
+    required_on="operator",
     title="Lose a committed write",
     task="""
 In this cluster, the rule `sync-before-reply` is disabled: followers acknowledge an entry without
@@ -319,7 +321,7 @@ AFTER_THE_NIGHT = Quiz(
             belief="M18",
             refuted_by="crash-durability",
             because="Entries 8 and 9 may have been only in memory. In a similar case, S2 has "
-            "received z=3 but not yet synced it, and a crash loses that entry.",
+            "received y=2 but not yet synced it, and a crash loses that entry.",
             correction="Entries 8 and 9 may have been only in the cache.",
         ),
     ),

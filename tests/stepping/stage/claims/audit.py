@@ -10,7 +10,7 @@ import re
 from collections import Counter
 
 from learnetcd.stepping.session.explain.subjects import Subject
-from learnetcd.stepping.stage.pictures.memory.drawing import DiskDrawing
+from learnetcd.stepping.stage.pictures.memory.reader import DiskReader
 from learnetcd.view_model.model.sentence import Sentence
 from tests.stepping.stage.claims.advice import can_follow
 from tests.stepping.stage.claims.frames import check_animations, merged_beats
@@ -97,7 +97,7 @@ class Audit:
                 self.record = self._past.get(passage.last, self.record)
                 is_known = self.record.world.step == passage.last
                 if picture == "disk" and is_known and self.record.is_sound:
-                    self.check_disk(passage.board, DiskDrawing(passage.context).erased)
+                    self.check_disk(passage.board, DiskReader(passage.context).erased)
                 if picture in checks and is_known and self.record.is_sound:
                     checks[picture](passage.board)
         check_reasons(history, self._beats, self.expect)

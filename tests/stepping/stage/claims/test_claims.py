@@ -1,7 +1,5 @@
 """What the views say about generated runs is true, and the check notices when it is not."""
 
-from dataclasses import replace
-
 import pytest
 
 from learnetcd.stepping.session import stale_reads
@@ -11,7 +9,7 @@ from learnetcd.stepping.session.ground_truth import GroundTruth
 from learnetcd.stepping.simulator import world_queries
 from learnetcd.stepping.stage import Stage
 from learnetcd.stepping.stage.captions import elections, messages, replication
-from learnetcd.stepping.stage.pictures.memory.drawing import DiskDrawing
+from learnetcd.stepping.stage.pictures.memory.reader import DiskReader
 from learnetcd.stepping.stage.steps.memory import Memory
 from learnetcd.view_model.layout.diagram import packing, rows
 from learnetcd_lectures.catalogue import lecture_names
@@ -132,9 +130,8 @@ IS_RULED_OUT = GroundTruth.is_ruled_out
 EARLIER_RESPONSES = stale_reads._earlier_responses
 
 
-def colored_by_the_truth(drawing, row, entry, entry_tile=DiskDrawing.entry_tile):
-    tone = "good" if drawing.was_committed(entry) else "active"
-    return replace(entry_tile(drawing, row, entry), tone=tone)
+def colored_by_the_truth(reader, entry, owner):
+    return reader.was_committed(entry)
 
 
 FAULTS = {
@@ -146,7 +143,7 @@ FAULTS = {
     "caption held-back": (replication, "_status", lambda world, member, index: None),
     "news two-leaders": (elections, "_other_leaders", lambda world, leader: []),
     "store values": (Memory, "_furthest_after", lambda memory, span: None),
-    "disk committed": (DiskDrawing, "entry_tile", colored_by_the_truth),
+    "disk committed": (DiskReader, "knows_commit", colored_by_the_truth),
     "history effect": (GroundTruth, "latest_committed", applied_by_a_running_member),
 }
 """By the kind of claim that the fault makes false."""

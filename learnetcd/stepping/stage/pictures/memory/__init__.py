@@ -1,5 +1,5 @@
-"""Memory: one member's memory and disk along the log index, and its recovery from that disk.
+"""The full edition's facts and captions for the picture Memory, which `view_model.memory` draws.
 
-Modules, in reading order: `board`, `drawing`, `memory_rows`, `disk_rows`, `database_rows`,
-`outside_rows`, `captions`, `recovery`, `recovery_story`, `recovery_arrows`.
+Modules, in reading order: `board`, `reader`, `outside`, `database_rows`, `captions`, `recovery`,
+`recovery_story`.
 """

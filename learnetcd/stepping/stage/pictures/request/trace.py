@@ -56,13 +56,12 @@ from learnetcd.stepping.stage.pictures.request.path import (
 from learnetcd.stepping.stage.reasons import disks, replication, safety
 from learnetcd.util.text import count
 from learnetcd.view_model import common_reasons
-from learnetcd.view_model.inside import HTTP, RAFT, RESULT, SNAPSHOT, STORE, WAL, stage_id
+from learnetcd.view_model.inside import HTTP, RAFT, RESULT, SKIPPED, SNAPSHOT, STORE, WAL, stage_id
 from learnetcd.view_model.labels import Label
 from learnetcd.view_model.model.board import Text, Tile, Tone
 from learnetcd.view_model.model.sentence import Actor, Noun, compose
 
 NOT_INVOLVED = Text("not involved", "muted")
-SKIPPED = Text("read skips it", "muted")
 
 
 def current_request(context: BeatContext) -> ClientRecord | None:

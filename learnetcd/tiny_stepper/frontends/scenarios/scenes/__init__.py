@@ -3,6 +3,7 @@
 Each caption comes with the facts that make it true. Another correct design may make one untrue, so
 no copy must pass a scene. `catalog.scenes` finds all of them.
 
-Modules, in reading order: `steps`, `clients`, `elections`, `quorums`, `replication`, `retries`,
-`repair`, `safety`, `reads`, `transactions`, `watches`, `leases`, `lecture`.
+Modules, in reading order: `steps`, `clients`, `architecture`, `elections`, `quorums`,
+`replication`, `retries`, `disks`, `repair`, `safety`, `reads`, `transactions`, `watches`,
+`snapshots`, `leases`, `lecture`.
 """
