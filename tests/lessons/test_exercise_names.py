@@ -105,9 +105,9 @@ def test_an_assignment_keeps_the_meaning_of_a_released_name(tmp_path: Path):
 def test_the_list_has_titles_and_names_in_reading_order():
     rows = re.findall(r"^    \. (.+?) +(\S+)$", format_contents(None).partition(" 7  Log")[2], re.M)
     assert rows[:3] == [
-        ("Make the longer log lose", "longer_log"),
         ("Write the follower", "append"),
-        ("Count the rejections (optional)", "how_many_probes"),
+        ("Handle the follower's replies", "reply"),
+        ("Make the longer log lose (optional)", "longer_log"),
     ]
 
 
