@@ -35,6 +35,8 @@ def exchange_of(request: Request, now: Moment, since: Moment) -> Exchange:
     )
     for operation, result in _executed_operations(message, response.v3):
         exchange = _with_result(exchange, operation, result)
+    if request.options.keys() & {"keys-only", "count-only"}:  # etcdctl has dropped the values
+        exchange = replace(exchange, seen=())
     match message:
         case api.Range(keys, revision):
             return replace(

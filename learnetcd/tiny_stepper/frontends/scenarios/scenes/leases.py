@@ -35,17 +35,24 @@ def v3_lease(driver: Driver) -> Script:
     ann = Client(driver, "Ann")
     yield from start_store(driver)
     driver.say("Ann's key says that she is the owner. Who deletes it if she crashes?")
-    yield from ann.call(Grant(2, id=7))
-    driver.say("Ann gets a lease with a time to live of two seconds.", about="grant")
+    grant = yield from ann.call(Grant(2, id=7))
+    driver.say(
+        "Ann gets a lease with a time to live of two seconds.", grant.state == "ok", about="grant"
+    )
     yield from ann.call(Put("owner", "ann", lease=7))
-    driver.say("Ann attaches her key to her lease.", about="put", is_key=True)
+    driver.say(
+        "Ann attaches her key to her lease.", "owner" in stored(driver), about="put", is_key=True
+    )
     yield from driver.run(1500)
-    driver.say("Time passes, and the lease has almost run out.", why=LEADERS_CLOCK)
+    driver.say(
+        "Time passes, and the lease has almost run out.",
+        "owner" in stored(driver),
+        why=LEADERS_CLOCK,
+    )
     renewal = yield from ann.call(Renew(7))
     driver.say(
         "Ann sends a keep-alive, and the lease has two seconds again.",
         renewal.state == "ok",
-        about="restart_clock",
     )
     yield from driver.run(1500)
     driver.say(
@@ -83,7 +90,11 @@ def v3_lease_new_leader(driver: Driver) -> Script:
     yield from ann.call(Put("owner", "ann", lease=7))
     driver.say("Ann has a two-second lease. What if the leader crashes before it expires?")
     yield from driver.run(1500)
-    driver.say("Half a second is left, so Ann has to renew her lease now.", why=LEADERS_CLOCK)
+    driver.say(
+        "Half a second is left, so Ann has to renew her lease now.",
+        "owner" in stored(driver),
+        why=LEADERS_CLOCK,
+    )
     yield from driver.crash(S1)
     driver.say(
         "But the leader crashes, and only it knew how much time was left.",
@@ -119,7 +130,7 @@ def frozen_holder(driver: Driver) -> Script:
     is_taken = yield from _acquire(elm, "lock", Grant(60, id=2))
     driver.say("The lock is free, so Elm takes it.", is_taken, about="txn", is_key=True)
     yield from elm.put("prices", "elm")
-    driver.say("Elm writes the new prices.", about="put")
+    driver.say("Elm writes the new prices.", stored(driver).get("prices") == "elm", about="put")
     yield from oak.put("prices", "oak")
     driver.say(
         "Oak resumes and writes prices=oak, although Elm holds the lock.",
@@ -153,7 +164,7 @@ def looked_before(driver: Driver) -> Script:
     is_taken = yield from _acquire(elm, "lock", Grant(60, id=2))
     driver.say("The lock is free, so Elm takes it.", is_taken, about="txn")
     yield from elm.put("prices", "elm")
-    driver.say("Elm writes the new prices.", about="put")
+    driver.say("Elm writes the new prices.", stored(driver).get("prices") == "elm", about="put")
     yield from oak.put("prices", "oak")
     driver.say(
         "Oak resumes, trusts its old check, and overwrites prices=elm.",

@@ -61,7 +61,11 @@ def old_versions(driver: Driver) -> Script:
     yield from start_store(driver, Put("color", "red"))
     driver.say("When a key changes or is deleted, is its old value gone?")
     yield from ann.put("color", "blue")
-    driver.say("Ann writes blue. The store adds a version, and keeps the old one.", about="put")
+    driver.say(
+        "Ann writes blue. The store adds a version, and keeps the old one.",
+        stored(driver).get("color") == "blue",
+        about="put",
+    )
     put = yield from ann.put("size", "big")
     driver.say(
         "A write to any key creates the next revision of the whole store.",
@@ -83,9 +87,10 @@ def old_versions(driver: Driver) -> Script:
         about="range",
         is_key=True,
     )
-    yield from ann.call(api.Compact(4))
+    compaction = yield from ann.call(api.Compact(4))
     driver.say(
         "Ann compacts at revision 4, which discards red. Revision 4 still needs blue.",
+        compaction.state == "ok",
         about="compact",
     )
     read = yield from bob.call(Range(only("color"), revision=2))

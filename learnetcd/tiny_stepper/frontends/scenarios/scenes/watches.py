@@ -37,7 +37,12 @@ def reconnect_gap(driver: Driver) -> Script:
     yield from driver.crash(S3)
     driver.say("S3 crashes, and Ann's watch ends with it.", why=IN_MEMORY, is_key=True)
     yield from bob.put("color", "blue")
-    driver.say("Before Ann has reconnected, Bob writes blue.", about="put", is_key=True)
+    driver.say(
+        "Before Ann has reconnected, Bob writes blue.",
+        stored(driver).get("color") == "blue",
+        about="put",
+        is_key=True,
+    )
     ann.at = S2
     watch = yield from ann.watch(COLOR)
     driver.say(
@@ -70,7 +75,11 @@ def v3_watch_resumes(driver: Driver) -> Script:
     yield from driver.crash(S3)
     driver.say("S3 crashes, and Ann's watch ends with it.", why=IN_MEMORY, is_key=True)
     yield from bob.put("color", "green")
-    driver.say("Before Ann has reconnected, Bob writes green.", about="put")
+    driver.say(
+        "Before Ann has reconnected, Bob writes green.",
+        stored(driver).get("color") == "green",
+        about="put",
+    )
     ann.at = S2
     watch = yield from ann.watch(COLOR, revision=4)
     driver.say(
@@ -106,6 +115,7 @@ def list_then_watch(driver: Driver) -> Script:
     yield from admin.put("web/a", "down")
     driver.say(
         "Before they start watching, server a goes down.",
+        stored(driver).get("web/a") == "down",
         why="A list shows one moment, so any later change has to come from the watch.",
         about="put",
     )
@@ -144,10 +154,15 @@ def v3_watch_compacted(driver: Driver) -> Script:
     )
     yield from bob.put("color", "blue")
     yield from bob.put("color", "green")
-    driver.say("While she is away, Bob writes blue and then green.", about="put")
-    yield from bob.call(api.Compact(4))
+    driver.say(
+        "While she is away, Bob writes blue and then green.",
+        stored(driver).get("color") == "green",
+        about="put",
+    )
+    compaction = yield from bob.call(api.Compact(4))
     driver.say(
         "Bob compacts the store, which discards the history before revision 4.",
+        compaction.state == "ok",
         why="Compaction keeps the store from growing without limit.",
         about="compact",
         is_key=True,
