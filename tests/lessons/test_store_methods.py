@@ -3,6 +3,7 @@
 The lint grades their samples in `right/` and `wrong/`.
 """
 
+import json
 import shutil
 import subprocess
 import sys
@@ -209,7 +210,7 @@ def test_unsolved_store_methods_leave_rafts_folds_in_place(tmp_path):
     ("number", "required"), [(10, "1 5 6"), (11, "2 5 6"), (12, "1 6"), (15, "3 5 6 7")]
 )
 def test_a_chapter_that_was_finished_with_0_17_stays_finished(number, required, lesson_folder):
+    stored = {f"{number}.{suffix}": {"done": True} for suffix in [*required.split(), "quiz"]}
+    folder.write(lesson_folder / folder.PROGRESS_FILE, json.dumps(stored))  # as that version did
     progress = Progress.read(lesson_folder)
-    for suffix in [*required.split(), "quiz"]:
-        progress.for_exercise(f"{number}.{suffix}").done = True  # as that version stored it
     assert "is complete" in contents.checklist(chapter_by_number(number), progress)

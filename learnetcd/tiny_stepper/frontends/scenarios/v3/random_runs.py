@@ -70,7 +70,7 @@ def repeat(difference: Difference, sources: Sources) -> Scenario | None:
 
 def _send(steps: list[Step], driver: Driver) -> Script:
     """A member polls by itself, and a malformed request never reaches it."""
-    client = Client(driver)
+    client = RunClient(driver)
     for step in steps:
         message = step.record.message
         if message == HISTORY:  # no client sees it, but a read may show the harm
@@ -79,7 +79,7 @@ def _send(steps: list[Step], driver: Driver) -> Script:
             yield from client.send(message)
 
 
-class Client:
+class RunClient:
     """Sends one request at a time, to the cluster and to the judge's replay."""
 
     def __init__(self, driver: Driver) -> None:
