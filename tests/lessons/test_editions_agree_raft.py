@@ -1,4 +1,4 @@
-"""The predictions of chapters 3 and 4 run on the full edition. The tiny one gives their answers."""
+"""The predictions of chapters 3, 4 and 9 run on the full edition. The tiny one agrees."""
 
 import pytest
 
@@ -66,3 +66,17 @@ def test_an_abandoned_write_commits_when_the_quorum_returns():
     cluster.run(ms=200)
     assert cluster["S3"].store == {"x": "2"}
     assert answer(4, "which_part", 4) == "it is committed after all"
+
+
+def test_a_new_leader_has_the_same_stale_store_and_the_same_current_read():
+    cluster = TinyCluster(v3=True)
+    cluster["S1"].campaign()
+    cluster.put("x", "1")
+    cluster.put("x", "2")
+    cluster["S1"].crash()
+    for message in cluster.messages:
+        message.drop()
+    cluster["S2"].campaign()
+    cluster.run_until(lambda: cluster.leader)
+    assert answer(9, "fresh_or_old", 6).startswith(cluster["S2"].get("x", serializable=True))
+    assert cluster["S2"].get("x") == "2"

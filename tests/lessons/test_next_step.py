@@ -56,7 +56,7 @@ def write_solution(home, name):
 @pytest.mark.parametrize("path", ["", "main"])
 def test_methods_lead_to_methods_and_then_to_the_endings(home, path):
     progress = Progress(home, path=path)
-    progress.add_result(last := parse_id("vote"), PASSED)
+    progress.add_result(last := parse_id("count_votes"), PASSED)
     steps = []
     while not progress.has_reached(KUBECTL):
         text = messages.next_step_text(progress, after=last)
@@ -71,7 +71,7 @@ def test_methods_lead_to_methods_and_then_to_the_endings(home, path):
         assert f"learnetcd lesson check {name_of(last)}" in text
         progress.add_result(last, PASSED)
     methods = {each.name: chapter.number for each, chapter in method_exercises().items()}
-    early = [name for name, number in methods.items() if number <= 12 and name != "vote"]
+    early = [name for name, number in methods.items() if number <= 12 and name != "count_votes"]
     late = [name for name, number in methods.items() if number > 12]
     etcdctl = steps.index("etcdctl")
     assert {exercise_by_id(parse_id(name))[1].name for name in steps[:etcdctl]} == set(early)

@@ -182,6 +182,7 @@ def may_change_key(other: Call, call: Call, world: World) -> bool:
         is_modeled = other.request is not None and not may_have_exceeded_quota(other, record)
         return not is_modeled and any(encoded in keys for keys in written_ranges(request.message))
     assert isinstance(request, KeyRequest)
-    is_modeled = other.request and request.ttl is None and other.store_key == call.store_key
+    is_same_key = other.request is not None and other.store_key == call.store_key
+    is_modeled = is_same_key and request.ttl is None
     is_write = request.method is not Method.GET
     return is_write and not is_modeled and history.paths_overlap(request.key, f"/{key}")

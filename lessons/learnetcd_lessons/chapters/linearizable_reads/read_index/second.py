@@ -1,6 +1,6 @@
 """This version has a helper for each role, and notes the commit index after the confirmation."""
 
-from learnetcd.tiny.v3.messages import ConfirmLeader, ForwardRead
+from learnetcd.tiny.v3.messages import ConfirmLeader, ForwardRead, ForwardReadReply
 from learnetcd.tiny.v3.reads import Reads
 
 
@@ -14,7 +14,7 @@ async def read_index(self: Reads) -> int:
         elif raft.leader:
             question = ForwardRead(self.peers.new_id())
             for reply in (await self.peers.ask([raft.leader], question, 1)).values():
-                index = reply.index
+                index = reply.index if isinstance(reply, ForwardReadReply) else None
         else:
             await self.member.stepped.wait()
     return index
