@@ -429,7 +429,7 @@ def test_the_cluster_holds_still_on_the_projector(name, page, tmp_path, monkeypa
             assert page.evaluate(IS_CENTERED)  # nothing is beside it
         elif presentation.room.screen["kind"] != "card":
             places.add(page.evaluate(PLACES))
-        if presentation.controller.stage.view().beat.caption.startswith("Both reject S2"):
+        if presentation.shown_run.view().beat.caption.startswith("S2's log is less"):
             expect(page.locator(".meter .no")).to_have_text(["S1", "S3"])
     assert len(places) == 1
     assert places != {"[]"}
