@@ -11,6 +11,7 @@ from learnetcd_lectures.room_server import lecturers_address
 from tests.lab.published import CHAPTER
 from tests.lab.running_lecture import running_lecture
 from tests.lab.test_accessibility import KINDS
+from tests.lectures.helpers import FULL
 from tests.support.waiting import TIMEOUT_S
 
 HIDDEN_TEXT = Path(__file__).with_name("hidden_text.js").read_text(encoding="utf-8")
@@ -105,7 +106,7 @@ def test_a_lecturers_page_shows_all_of_its_text(
 ):
     monkeypatch.setenv("XDG_STATE_HOME", str(tmp_path))
     with (
-        running_lecture("election") as lecture,
+        running_lecture(FULL) as lecture,
         browser.new_page(viewport=SIZES["laptop"], reduced_motion="reduce") as page,
     ):
 

@@ -129,15 +129,16 @@ def test_no_stray_key_reveals_an_answer_or_ends_the_lecture():
     give(scenario, position=QUESTION)
 
 
-def test_a_clicker_leaves_any_dialog_or_field():
+@pytest.mark.parametrize(("name", "keys"), [(FULL, "f1 S P f / $"), ("election", "P /")])
+def test_a_clicker_leaves_any_dialog_or_field(name, keys):
     async def scenario(user, lecture):
         question = user.screen
-        for key in ("f1", "S", "P", "f", "/", "$"):
+        for key in keys.split():
             await user.type("escape", key)
             await user.type("pagedown")
             assert user.screen == question, key
 
-    give(scenario, position=QUESTION)
+    give(scenario, name, position=QUESTION)
 
 
 def test_the_tuis_keys_make_a_detour_that_the_pages_follow():

@@ -12,7 +12,8 @@ from learnetcd_lessons.content.chapter import chapter_by_number, chapters
 from learnetcd_lessons.grading.answer_sheet import shuffled_options
 from learnetcd_lessons.grading.grader import grade
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal.pages import guide
+from learnetcd_lessons.jupyter.pictures import show_cluster
+from learnetcd_lessons.terminal.pages import WorkSaver, guide, quiz_page
 from learnetcd_lessons.terminal.sections import open_section
 from learnetcd_tui.app.application import Application
 from learnetcd_tui.canvas import code_lines
@@ -272,3 +273,12 @@ def test_an_unrelated_run_is_not_graded():
     app = app_at_page("Cause a split vote")
     app.controller.set_session(Session.open("split"))
     assert "reached the goal" not in screen_after(app, "n", "n", "n")
+
+
+def test_a_notebooks_quiz_shows_its_refutation_on_the_tiny_edition():
+    quiz = VOTES.quiz("split")
+    options = enumerate(shuffled_options(quiz))
+    index, wrong = next((index, option) for index, option in options if isinstance(option, Wrong))
+    _, run = quiz_page(VOTES, quiz, WorkSaver(VOTES, None)).check_answer("abcde"[index])
+    title = VOTES.tiny_scene(wrong.refuted_by).title
+    assert show_cluster(run).shown["stage"]["title"] == f"{title} (on our etcd)"

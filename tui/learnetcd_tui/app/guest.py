@@ -20,6 +20,8 @@ from learnetcd_tui.painters.state import StageState
 LENT = ("pane", "main_screen", "ask", "push_screen", "working", "redraw", "toggle_theme", "quit")
 """The host's parts and methods, which take the place of the guest's."""
 
+NO_ETCDCTL = "These members are only the core, without etcdctl. P writes a key, and G reads one."
+
 
 class Guest(TinyApplication):
     """It starts at the caption that the run has reached."""
@@ -45,6 +47,13 @@ class Guest(TinyApplication):
         """Keys act on what the host has drawn."""
         self.state = self._host.state
         super().press(name)
+
+    def ask_for_command(self, member: int, text: str = "") -> None:
+        """A scene's members cannot be replaced by whole ones, as those of a folder can."""
+        if self.player.controller.run.sources.is_whole:
+            super().ask_for_command(member, text)
+        else:
+            self.player.notice = NO_ETCDCTL
 
     @property
     def size(self) -> Size:
