@@ -10,7 +10,7 @@ from learnetcd.tiny_stepper.runs.run import open_run
 from learnetcd.view_model import common_reasons, wording
 from learnetcd.view_model.layout.diagram.history import History
 from learnetcd.view_model.layout.diagram.stories import in_context
-from learnetcd.view_model.pictures import INSIDE, LOGS, RAFT, REQUESTS
+from learnetcd.view_model.pictures import INSIDE, LOGS, MEMORY, RAFT, REQUESTS
 from learnetcd.view_model.target import Target
 from learnetcd.views.controller.keys import KEYS_BY_NAME
 from learnetcd_tui.players.tiny_controller import TinyController
@@ -112,6 +112,14 @@ def test_a_save_during_a_race_ends_at_a_whole_round():
     play_until(replayed, "waiting")
     player.reopen(replayed)
     assert player.state().view.beat.topic == "elected"
+
+
+def test_memory_joins_the_pictures_with_the_first_crash():
+    controller = idle()
+    assert MEMORY not in controller.pictures.names
+    controller.run.perform(Command("crash", "S3"))
+    controller.show(controller.pictures.neighbor(RAFT, -1))
+    assert "S3's memory (crashed)" in {row.group for row in controller.view().beat.board.rows}
 
 
 def test_another_picture_keeps_the_caption_and_the_code():

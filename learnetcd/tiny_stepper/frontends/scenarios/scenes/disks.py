@@ -13,7 +13,6 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     win_election,
 )
 from learnetcd.tiny_stepper.narration.beats.moment import Command
-from learnetcd.tiny_stepper.simulator.client import CLIENT
 from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.view_model.pictures import MEMORY
 
@@ -78,8 +77,14 @@ def crash_durability(driver: Driver) -> Script:
 def all_crash(driver: Driver) -> Script:
     """Committed entries survive even if every member crashes at once."""
     yield from elect(driver, S1)
-    yield from Client(driver, CLIENT).put("x", "1")
-    driver.say("The write x=1 is committed. Does it survive if every member loses power?")
+    driver.say("Does a committed write survive if every member loses power?")
+    response = yield from Client(driver, "Ann").put("x", "1")
+    driver.say(
+        "Ann writes x=1, and gets her OK.",
+        response.state == "ok",
+        why="A write is acknowledged only after a majority has synced it to disk.",
+        about="advance_commit",
+    )
     yield from driver.crash(*NAMES)
     driver.say("All three members crash. Only their disks keep any data.", is_key=True)
     yield from driver.restart(*NAMES)
