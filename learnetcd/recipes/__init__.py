@@ -24,4 +24,6 @@ Modules, in reading order: `discovery`, `pubsub`, `balance`, `coordinate`, `lock
 `election`; `presence` (a key that its owner keeps alive, used by several recipes); `session` (the
 same with a v3 lease); `wait_queue` (v3's locks and elections); `arrivals` (a barrier's keys);
 `background` (a task beside a block).
+`system` runs programs under faults, `uses` has such programs for each recipe, and `demo` runs those
+on real members.
 """

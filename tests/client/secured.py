@@ -3,6 +3,7 @@
 import json
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
+from functools import partial
 from pathlib import Path
 from urllib.request import Request
 
@@ -19,6 +20,7 @@ from learnetcd.client import (
     PermissionDeniedError,
     v3,
 )
+from learnetcd.recipes.demo.demos import read_use_file
 from tests.client.v3_scenarios import check_every_v3_operation, check_watch
 from tests.support.certificates import SecureCluster, pki
 from tests.support.waiting import TIMEOUT_S
@@ -99,8 +101,8 @@ def check_client_without_certificate_is_rejected(url: str) -> None:
 def check_demo_runs_with_credentials(
     url: str, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    monkeypatch.setattr("learnetcd.recipes.demo.demos.EXPIRY_S", 0.5)
-    monkeypatch.setattr("learnetcd.recipes.demo.demos.TTL_S", 120)  # no stall may expire a key
+    quick = partial(read_use_file, SECONDS=5, TTL_S=120)  # no stall may expire a key
+    monkeypatch.setattr("learnetcd.recipes.demo.command.read_use_file", quick)
     for timeout_name in ("CONNECT_TIMEOUT_S", "OUTAGE_LIMIT_S"):  # the machine may be busy
         monkeypatch.setattr(f"learnetcd.recipes.demo.external_cluster.{timeout_name}", 60)
     args = [f"--{name.replace('_', '-')}={file}" for name, file in WITH_CERTIFICATE.items()]

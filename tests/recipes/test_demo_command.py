@@ -11,7 +11,8 @@ import pytest
 
 from learnetcd import cli
 from learnetcd.recipes.demo import command, external_cluster
-from learnetcd.recipes.demo.demos import DEMOS, DemoResult
+from learnetcd.recipes.demo.demos import DEMOS
+from learnetcd.recipes.system.history import Verdict
 
 
 @pytest.mark.parametrize("number", [signal.SIGINT, signal.SIGHUP])
@@ -77,8 +78,8 @@ def test_a_passing_naive_demo_suggests_a_fault_that_breaks_it(
 ):
     """By one last line, which names a fault that the table of the plays knows to break it."""
 
-    async def hold(_: object) -> DemoResult:
-        return DemoResult(True, "it holds", "nothing happened")
+    async def hold(_: object) -> Verdict:
+        return Verdict(True, "it holds", "nothing happened")
 
     if fault is not None and fault not in DEMOS[name].faults:
         fault = "paused"

@@ -9,7 +9,7 @@ import trio
 from learnetcd.etcd.net.http_client import NoResponseError
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.stepping.cluster.programs.transport import SimulatedTransport
-from tests.recipes.test_plays import APIS, RECOVERY_S, run_demo
+from tests.recipes.test_plays import APIS, run_demo
 from tests.suite.tiers import IS_LONG
 
 SEEDS = range(10 if IS_LONG else 1)
@@ -44,7 +44,7 @@ def test_a_guarantee_survives_the_loss_of_each_response(name, api, monkeypatch):
         assert verdict.held, (position, verdict)
 
 
-async def disturb_clients(cluster, rng, calm):
+async def disturb_clients(cluster, rng):
     """Cut the requests or the responses of one client after the other, some for over a TTL."""
     for _ in range(3):
         await trio.sleep(rng.uniform(0.001, 1))
@@ -52,8 +52,6 @@ async def disturb_clients(cluster, rng, calm):
         cluster.cut(*rng.sample([name, "S1"], 2), one_way=True)
         await trio.sleep(rng.choice([0.1, 1, 9]))
         cluster.heal(name)
-    await trio.sleep(RECOVERY_S)
-    calm.set()
 
 
 def run_with_generated_faults(name, seed, *, naive):

@@ -11,18 +11,22 @@ import pytest
 import trio
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from trio.testing import MockClock
 
-from learnetcd import Cluster, UserError
-from learnetcd.client import Client, Node, OutcomeUnknownError
+from learnetcd import UserError
+from learnetcd.client import Client
 from learnetcd.recipes import lock
-from learnetcd.recipes.demo.demo_runner import FAULTS, DemoRunner, Program
-from learnetcd.recipes.demo.demos import DEMOS, TTL_S, DemoResult, check_queue_result
+from learnetcd.recipes.demo.demos import DEMOS, FAULTS, read_use_file
 from learnetcd.recipes.demo.simulated_demo import SimulatedConnection
+from learnetcd.recipes.demo.site import DemoSite
 from learnetcd.recipes.presence import Presence
+from learnetcd.recipes.system.history import Fault, Verdict
+from learnetcd.recipes.system.runner import Runner
+from learnetcd.recipes.uses.lock import TTL_S
 from tests.client.simulation import new_transport, run_on_cluster, urls_of
 
 FAULTS_S = 15
+TROUBLE_S = 30
+"""By then, the last of them has ended."""
 RECOVERY_S = 15
 """A program may still wait for an answer that is lost; then a key must expire and a job be done."""
 
@@ -38,9 +42,10 @@ def run_demo(
     inject_faults=None,
     api: str = "v2",
     size=None,
-) -> DemoResult:
+    further=(),
+) -> Verdict:
     async def program(cluster, nursery):
-        async def kill_leader():
+        def kill_leader():
             if cluster.leader is not None:
                 cluster.leader.crash()
 
@@ -50,27 +55,20 @@ def run_demo(
                 connection.client = Client(urls_of(cluster), cluster.client(name)._transport)
             return connection
 
-        calm = trio.Event()
-        runner = DemoRunner(
-            connect,
-            nursery,
-            log=lambda name, text: None,
-            kill_leader=kill_leader,
-            fault=fault,
-            wait_for_recovery=calm.wait,
-        )
-        if inject_faults is None:
-            calm.set()
-        else:
-            nursery.start_soon(inject_faults, cluster, Random(seed), calm)
-        return await DEMOS[name].run(runner, naive)
+        site = DemoSite(connect, lambda event: None, kill_leader)
+        system = read_use_file(name, naive=naive)
+        runner = Runner(system, site, (*DEMOS[name].plan(fault), *further))
+        if inject_faults:
+            runner.seconds = TROUBLE_S + RECOVERY_S
+            nursery.start_soon(inject_faults, cluster, Random(seed))
+        return await runner.run()
 
     if size is None:
         size = 3 if fault == "leader" or inject_faults else 1
     return run_on_cluster(program, size=size, seed=seed)
 
 
-async def inject_random_faults(cluster, rng: Random, calm: trio.Event) -> None:
+async def inject_random_faults(cluster, rng: Random) -> None:
     """One member after the other is cut off, paused or crashes, every second one a leader."""
     ends_at = trio.current_time() + FAULTS_S
     while trio.current_time() < ends_at:
@@ -88,8 +86,6 @@ async def inject_random_faults(cluster, rng: Random, calm: trio.Event) -> None:
     for member in cluster:
         if member.crashed:
             member.restart()
-    await trio.sleep(RECOVERY_S)
-    calm.set()
 
 
 CASES = [(name, fault) for name, demo in DEMOS.items() for fault in (None, *demo.faults)]
@@ -114,28 +110,14 @@ def test_the_default_fault_breaks_the_naive_version(name):
     assert DEMOS[name].default_fault in DEMOS[name].breaks_naive
 
 
-@pytest.mark.parametrize("fault", [Program.kill, Program.pause, Program.cut])
+@pytest.mark.parametrize("verb", ["kill", "pause", "cut"])
 @pytest.mark.parametrize("name", DEMOS)
-def test_a_demo_ends_and_blames_no_recipe_whichever_program_gets_another_fault(name, fault):
-    async def program(cluster, nursery, victim, delay_s):
-        async def interfere():
-            await trio.sleep(delay_s)
-            fault(list(runner.programs.values())[victim])
-
-        runner = DemoRunner(
-            partial(SimulatedConnection, cluster),
-            nursery,
-            log=lambda name, text: None,
-            kill_leader=trio.lowlevel.checkpoint,
-            fault=DEMOS[name].default_fault,
-        )
-        nursery.start_soon(interfere)
-        with trio.fail_after(60):
-            return await DEMOS[name].run(runner, False)
-
+def test_a_demo_ends_and_blames_no_recipe_whichever_program_gets_another_fault(name, verb):
+    programs = read_use_file(name, naive=False).programs
     for victim, delay_s in [(0, 0.001), (1, 5), (-1, 0.001)]:
-        verdict = run_on_cluster(partial(program, victim=victim, delay_s=delay_s), size=1)
-        assert verdict.held is not False, (victim, verdict)
+        fault = Fault(verb, programs[victim], "The programs start", delay_s=delay_s)
+        verdict = run_demo(name, False, DEMOS[name].default_fault, api="v3", further=[fault])
+        assert verdict.held, (victim, verdict)
 
 
 def test_presence_survives_an_unresponsive_member():
@@ -173,54 +155,15 @@ def test_a_restarted_owner_takes_over_its_key_and_keeps_it_alive():
 
 @pytest.mark.parametrize("name", ["discovery", "queue"])
 def test_a_program_recovers_after_a_long_cluster_outage(name):
-    async def blackout(cluster, _: Random, calm: trio.Event) -> None:
+    async def blackout(cluster, _: Random) -> None:
         for member in cluster.members:
             member.pause()
         await trio.sleep(30)
         for member in cluster.members:
             member.resume()
-        await trio.sleep(RECOVERY_S)
-        calm.set()
 
     verdict = run_demo(name, False, None, inject_faults=blackout)
     assert verdict.held, verdict
-
-
-def test_a_restarting_program_logs_the_reason():
-    messages: list[str] = []
-
-    async def main() -> None:
-        async with trio.open_nursery() as nursery:
-
-            async def give_up(_: Program) -> None:
-                if not messages:
-                    raise ExceptionGroup(
-                        "", [ExceptionGroup("", [OutcomeUnknownError("no answer")])]
-                    )
-                nursery.cancel_scope.cancel()
-
-            runner = DemoRunner(
-                partial(SimulatedConnection, Cluster(1)),
-                nursery,
-                log=lambda name, text: messages.append(text),
-                kill_leader=trio.lowlevel.checkpoint,
-            )
-            runner.program("a").start(give_up)
-
-    trio.run(main, clock=MockClock(autojump_threshold=0))
-    assert messages == ["restarts: no answer"]
-
-
-def test_queue_verdict_distinguishes_pending_jobs_from_lost_ones():
-    jobs = [Node(f"/queues/mail/jobs/{number}", f"job {number}") for number in range(1, 5)]
-    kept = [Node(jobs[1].key, "done by w1", created_index=2, modified_index=9), jobs[2]]
-    late = check_queue_result(jobs[:3], [jobs[0].key], kept)
-    assert late.held is None
-    assert late.observed == "Done: job 1, job 2; not done yet: job 3"
-    lost = check_queue_result(jobs, [jobs[0].key], kept)
-    assert not lost.held
-    assert lost.observed == "Done: job 1, job 2; not done yet: job 3; lost: job 4"
-    assert not check_queue_result(jobs[:1], [jobs[0].key] * 2, []).held
 
 
 def test_two_clients_with_the_same_name_do_not_share_a_lock():
@@ -259,7 +202,6 @@ def test_recipes_keep_their_guarantees_under_random_faults(name, fault, seed, ap
     fault = fault if fault in DEMOS[name].faults else None
     verdict = run_demo(name, False, fault, seed, inject_random_faults, api)
     assert verdict.held, verdict
-    assert "not done yet" not in verdict.observed.lower()
 
 
 def test_reelection_after_a_pause_is_not_a_violation():

@@ -1,12 +1,14 @@
 """etcd's uses, stepped on the tiny edition."""
 
+import json
+
 import pytest
 
 from learnetcd import UserError
 from learnetcd.recipes.demo.demos import DEMOS
-from learnetcd.tiny_stepper.frontends.uses.performance import UseFault
 from learnetcd.tiny_stepper.frontends.uses.run import UseRun
 from learnetcd.tiny_stepper.frontends.uses.saved_use import read_use, write_use
+from learnetcd.tiny_stepper.frontends.uses.steps import UseFault
 from learnetcd.util.edits import write_released
 from learnetcd.util.run_files import USE_HEADER
 
@@ -30,56 +32,72 @@ def test_only_the_naive_version_fails_within_twenty_presses(use, naive):
     assert run.step.verdict.held != naive
     assert run.view().at_end
     assert len(run.moments) < 20
-    rows = [row for moment in run.moments for row in moment.step.board.rows]
-    assert max(len(note.text) for row in rows for note in row.notes) <= 37, "for 80 columns"
-    calls = [call for moment in run.moments for call in moment.step.calls]
-    marked = [line.text for call in calls for line in call.lines if line.is_decisive]
-    assert not [text for text in marked if ".report(" in text]
-    assert not [call.path for call in calls if call.path.endswith(("presence.py", "session.py"))]
+    assert all(moment.step.calls for moment in run.moments), "each step has code"
     assert any(beat.code and beat.code.member == "etcd" for beat in run.beats_with_code())
 
 
-@pytest.mark.parametrize(
-    ("use", "naive", "words", "fault", "held"),
-    [
-        ("queue", True, "Bob is killed", ("cut", "Alice"), False),
-        ("discovery", True, "web1 is killed", ("pause", "Carol"), None),
-        ("pubsub", True, "receives news 3", ("kill", "Bob"), False),
-        ("lock", False, "Bob puts", ("pause", "Bob"), None),
-        ("balance", False, "web1 is killed", ("cut", "proxy"), None),
-    ],
-)
-def test_a_further_fault_never_makes_a_guarantee_hold(use, naive, words, fault, held):
+def with_fault(use, words, *fault, naive=False):
     run = go_to(UseRun(use, naive=naive), words)
     run.inject(UseFault(*fault))
-    run.finish()
-    assert run.step.verdict.held is held
+    return run
 
 
-def test_a_server_that_is_only_cut_off_from_etcd_responds():
-    run = go_to(UseRun("balance", naive=True), "calls web1")
-    run.inject(UseFault("cut", "web2"))
-    assert "which responds" in go_to(run, "calls web2").step.caption
+def test_a_further_fault_does_not_hide_a_failure():
+    run = with_fault("queue", "Bob is killed", "pause", "Carol", naive=True)
+    assert run.moments[-1].step.verdict.held is False
 
 
-def test_a_rejected_write_shows_the_storages_check():
-    (call,) = go_to(UseRun("lock"), "is rejected").step.calls
-    (marked,) = (line for line in call.lines if line.is_decisive)
-    assert "if fence < self.fence" in marked.text
-    assert "2 < 4" in marked.value
+def test_a_late_write_is_accepted_until_the_storage_has_seen_a_higher_token():
+    run = with_fault("lock", "Bob holds", "resume", "Alice")
+    assert "only once a higher one" in go_to(run, "Storage.write('Alice', 2).").step.reason
+    assert go_to(run, "The guarantee holds").step.verdict.observed.endswith("2, then 3")
 
 
-def test_the_code_is_the_programs_line_and_then_the_stores_method():
-    run = go_to(UseRun("discovery", naive=True), "web1 serves")
-    line, method = run.step.calls
-    (marked,) = (one for one in line.lines if one.is_decisive)
-    assert (line.member, line.function, method.function) == ("web1", "register_naively", "put")
-    assert "address = '10.0.0.1'" in marked.value
-    assert any(one.value.endswith("revision = 2") for one in method.lines)
+def test_the_script_leaves_alone_a_program_that_the_user_has_paused():
+    run = with_fault("queue", "Bob has claimed", "pause", "Bob")
+    go_to(run, "Carol has claimed").inject(UseFault("resume", "Bob"))
+    assert not [caption for caption in captions(run) if "killed" in caption]
+    assert run.moments[-1].step.verdict.observed == "Sent: job 1, job 1"
+
+
+def test_an_expiry_is_explained_by_its_own_cause():
+    run = with_fault("discovery", "web2 serves", "cut", "web2")
+    assert "dead program" in go_to(run, "web1's lease").step.reason
+    assert "still runs" in go_to(run, "web2's lease").step.reason
+
+
+def test_the_last_picture_of_lock_tells_the_whole_story():
+    board = UseRun("lock").moments[-1].step.board
+    tiles = sorted(board.tiles, key=lambda tile: tile.first)
+    lanes = {row.label: [one.text for one in tiles if one.row == row.id] for row in board.rows}
+    assert lanes["Alice's lease"] == ["lease", "expired"]
+    assert lanes["Alice"] == ["token 2", "paused", "write 2"]
+    assert lanes["Storage"] == ["done", "rejected"]
+    (expiry,) = (tile.first for tile in tiles if tile.text == "expired")
+    assert [line.row for line in board.lines if line.first <= expiry <= line.last] == ["Bob"]
+
+
+def test_a_step_opens_in_raft_at_its_request():
+    inside = go_to(UseRun("lock"), "Bob puts").inside()
+    assert inside.view().beat.caption.startswith("Bob sends txn")
+    assert inside.moments[-1].requests[-1].response.state == "ok"
+
+
+def test_a_rejected_write_shows_the_programs_line_and_the_storages():
+    calls = go_to(UseRun("lock"), "StaleTokenError").step.calls
+    own, storage = (next(line for line in call.lines if line.is_decisive) for call in calls)
+    assert "await storage.write(" in own.text
+    assert "token = 2, highest = 3" in storage.value
+
+
+def test_the_code_is_the_programs_line_the_recipes_and_then_the_stores_method():
+    calls = go_to(UseRun("discovery", naive=True), "web1 puts").step.calls
+    assert [call.function for call in calls] == ["serve", "register_naively", "put"]
+    assert any(one.value.endswith("revision = 2") for one in calls[-1].lines)
 
 
 def test_a_fault_after_going_back_is_saved_and_reopened(tmp_path):
-    run = go_to(UseRun("discovery"), "Carol finds web1 and web2")
+    run = go_to(UseRun("discovery"), "Carol calls")
     before = run.bookmark()
     run.back()
     run.inject(UseFault("kill", "S1"))
@@ -91,19 +109,33 @@ def test_a_fault_after_going_back_is_saved_and_reopened(tmp_path):
     assert "web1 is killed" in run.next().beat.caption
 
 
-def test_leases_that_run_out_together_are_told_together():
-    run = go_to(UseRun("discovery"), "web2 serves")
-    run.inject(UseFault("pause", "web2"))
-    assert "web2" in go_to(run, "etcd deletes").step.caption
-    go_to(run, "The guarantee holds. Listed: nothing")
+@pytest.mark.parametrize(
+    ("use", "naive", "steps", "end"),
+    [
+        ("lock", False, [["kill", "S1"], None, ["pause", "Bob"], ["resume", "Bob"]], "holds"),
+        ("queue", True, [["kill", "S3"], None, None], "is BROKEN"),
+    ],
+)
+def test_a_saved_use_of_version_1_has_its_faults_and_its_verdict(tmp_path, use, naive, steps, end):
+    saved = {
+        "use": use,
+        "naive": naive,
+        "seed": 1,
+        "steps": steps,
+        "end": f"The guarantee {end}. X.",
+    }
+    (tmp_path / "use.run").write_text(f"{USE_HEADER} 1\n{json.dumps(saved)}")
+    run, warning = read_use(tmp_path / "use.run", None)
+    assert [list(one.fault) for one in run.moments if one.fault] == list(filter(None, steps))
+    assert (run.step.verdict.held, warning) == (not naive, "")
 
 
-def test_without_a_majority_a_press_still_ends():
+def test_without_a_majority_there_is_no_verdict():
     run = UseRun("discovery")
     run.inject(UseFault("kill", "S1"))
     run.inject(UseFault("cut", "S2"))
-    go_to(run, "still waiting")
-    assert all("two of its three members" in moment.step.reason for moment in run.moments[2:])
+    assert "two of its three members" in run.step.reason
+    assert run.moments[-1].step.verdict.held is None
     with pytest.raises(UserError, match="not possible"):
         run.inject(UseFault("kill", "S1"))
 
@@ -112,7 +144,7 @@ def test_an_error_in_a_copy_is_a_step(tmp_path):
     write_released(tmp_path)
     store = tmp_path / "v3/store.py"
     store.write_text(store.read_text().replace("self.find_lease(request.lease)", "1 / 0"))
-    assert "ZeroDivisionError" in go_to(UseRun("discovery", tmp_path), "stops").step.reason
+    assert "ZeroDivisionError" in go_to(UseRun("discovery", tmp_path), "stops").step.caption
 
 
 @pytest.mark.parametrize("text", ["", "[]", '{"use": "lock"}'])

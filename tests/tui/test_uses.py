@@ -1,10 +1,16 @@
 """`learnetcd tui --scenario discovery`, as a user sees it."""
 
+import asyncio
+from argparse import Namespace
+
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.tiny_stepper.frontends.uses.run import UseRun
+from learnetcd_tui.app.client_application import open_client
 from learnetcd_tui.app.use_application import UseApplication
 from learnetcd_tui.narrate_tiny import Narrator
 from learnetcd_tui.option_names import USES
+from tests.support.paths import ROOT
+from tests.support.waiting import TIMEOUT_S
 from tests.tui.terminal_user import use
 
 
@@ -15,23 +21,19 @@ def test_each_demo_is_a_scenario():
 def test_the_naive_version_is_one_key_away_and_a_fault_asks_whom_it_hits():
     async def scenario(user):
         await user.type("o", "right", "e")
-        assert "register_naively()" in user.screen
-        await user.type("e")
+        assert "serve()" in user.screen
+        await user.type("e", "e")
         assert "put()" in user.screen
+        await user.type("escape", "enter")
+        assert "sends put /services/web/web1" in user.screen
         await user.type("escape", "K")
         assert "one of etcd's members" in user.screen
-        await user.type("web1", "enter")
-        assert "dead, but still listed" in user.screen
-        await user.type("o", "o")
-        assert "dead, but still listed" in user.screen
-        await user.type("z", "z", "z")
-        assert "alive, and listed" in user.screen
-        assert "Shift-Z" not in user.screen
-        await user.type("K", "enter", "home")
-        assert "(kill web1) is ahead" in user.screen
-        assert "e code" not in user.screen
+        await user.type("web2", "enter", "o", "o")
+        assert "web2 is killed" in user.screen
+        await user.type("home")
+        assert "(kill web2) is ahead" in user.screen
         await user.type("0", "end")
-        assert "BROKEN" in user.screen
+        assert "web1 is dead, but still listed" in user.screen
         await user.type("/", "enter")
         assert "What etcd is used for" in user.screen
 
@@ -41,6 +43,30 @@ def test_the_naive_version_is_one_key_away_and_a_fault_asks_whom_it_hits():
 def test_narration_has_the_naive_version_and_the_faults():
     said = []
     application = UseApplication(UseRun("discovery"), "", (), animates=False)
-    Narrator(application, said.append).run(["o", "", "K web1", "U"])
-    assert "web1: dead, dead, but still listed." in said
-    assert said[-1] == "There is nobody to resume."
+    Narrator(application, said.append).run(["o", "", "K web1", "H"])
+    assert any("web1 is killed" in line for line in said)
+    assert said[-1] == "There is nobody to reconnect."
+
+
+def test_saving_a_fix_searches_again_and_a_mistake_names_its_line(tmp_path):
+    path = tmp_path / "cron.py"
+    text = (ROOT / "examples/cron.py").read_text()
+    path.write_text(text)
+    run, build = open_client(Namespace(scenario=str(path), narrate=False), None, 1)
+
+    async def wait_for(user, words):
+        async with asyncio.timeout(TIMEOUT_S):
+            while words not in user.screen:
+                await user.type()
+                await asyncio.sleep(0.05)
+
+    async def scenario(user):
+        await user.type("end")
+        assert "BROKEN" in user.screen
+        path.write_text(text.replace("await mailer.send", "mailer.send"))
+        await wait_for(user, "without `await`")
+        path.write_text(text.replace("self.sent.append(day)", "self.sent = [*{*self.sent, day}]"))
+        await wait_for(user, "no failure in")
+        assert "The guarantee holds" in user.screen
+
+    use(build(run, animates=False), scenario, size=(100, 30))

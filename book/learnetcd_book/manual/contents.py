@@ -54,6 +54,7 @@ PARTS = (
             "lessons": "take the course, and keep your work",
             "notebooks": "solve exercises and script clusters in Jupyter",
             "python": "step, observe and break a cluster from a program, with hooks",
+            "your-client": "find the fault that breaks your own lock, election or watch loop",
             "examples": "a view of your own, a property test, a load balancer and a plain driver",
             "teaching": "give and write lectures",
             "syllabus": "plan a unit of two or six weeks",

@@ -174,6 +174,24 @@ def add_tiny_options(parser: ArgumentParser) -> None:
     parser.set_defaults(own_copies="learnetcd_lessons.terminal.menu:own_copies")
 
 
+def add_client_options(parser: ArgumentParser) -> None:
+    """Add the options of `learnetcd check client`."""
+    source = parser.add_mutually_exclusive_group()
+    source.add_argument("file", metavar="FILE", nargs="?", help="your programs and their guarantee")
+    source.add_argument(
+        "--example",
+        metavar="USE",
+        help="instead, print a file to start from: discovery, pubsub, balance, coordinate, lock, "
+        "queue or election",
+    )
+    parser.add_argument(
+        "--runs", type=positive_int, metavar="N", help="give up after N runs (default: 100)"
+    )
+    parser.add_argument(
+        "--seed", type=int, default=1, metavar="N", help="the random seed (default: 1)"
+    )
+
+
 def add_scenes_options(parser: ArgumentParser) -> None:
     """Add the options of `learnetcd check scenes`."""
     parser.add_argument("names", nargs="*", metavar="SCENE", help="only these (default: all)")
@@ -391,6 +409,23 @@ each step, and that the clients' history is linearizable. Exits with status 1 if
 """,
         handler="learnetcd.cli.check_tiny:run",
         add_options=add_tiny_options,
+    ),
+    Command(
+        name="check client",
+        summary="find the fault that breaks your own client of etcd",
+        description="""\
+Runs the trio programs in a Python file on simulated members, again and again. It pauses,
+kills and cuts off the programs, loses responses, compacts, and crashes and partitions members.
+If the file's guarantee fails, it prints the story with the fewest faults, and exits with
+status 1.
+""",
+        examples="""\
+  learnetcd check client --example lock > mine.py   a file to start from
+  learnetcd check client mine.py                    up to half a minute
+  learnetcd tui --scenario mine.py                  step through the run that fails
+""",
+        handler="learnetcd.cli.check_client:run",
+        add_options=add_client_options,
     ),
     Command(
         name="check scenes",

@@ -53,6 +53,11 @@ class Files:
         """Wrap a v3 client."""
         self.client = client
 
+    @classmethod
+    def of[Other](cls, client: Client | Other) -> Files | Other:
+        """Wrap a v3 client, and return any other as it is, for a program that runs on both APIs."""
+        return cls(client) if isinstance(client, Client) else client
+
     # -- reading ------------------------------------------------------------------------------
 
     async def get(self, key: str, *, quorum: bool = False) -> Change:

@@ -40,11 +40,13 @@ from learnetcd.etcd.server.local.processes import Processes
 from learnetcd.etcd.server.options.flag_values import InvalidValueError, read_url
 from learnetcd.etcd.server.shutdown import exit_with_signal
 from learnetcd.recipes.demo.access import Access
-from learnetcd.recipes.demo.demo_runner import DemoRunner
-from learnetcd.recipes.demo.demos import DEMOS, Demo, DemoResult
+from learnetcd.recipes.demo.demos import DEMOS, Demo, read_use_file
 from learnetcd.recipes.demo.external_cluster import run_on_external_cluster
 from learnetcd.recipes.demo.link import Link
 from learnetcd.recipes.demo.simulated_demo import simulate_demo
+from learnetcd.recipes.demo.site import DemoSite
+from learnetcd.recipes.system.history import Verdict
+from learnetcd.recipes.system.runner import Runner
 from learnetcd.util.platforms import STOP_SIGNALS, shell_command
 
 SIZE = 3
@@ -76,6 +78,8 @@ def run(args: Namespace) -> int:
         exit_with_signal(verdict)
         return 128 + verdict
     print(verdict)
+    if verdict.held is None:
+        return 2
     if args.naive and verdict.held and args.fault not in demo.breaks_naive:
         print(suggest_fault(demo, args.fault))
     return 0 if verdict.held else 1
@@ -107,9 +111,9 @@ def parse_cluster_url(text: str) -> str:
         raise UserError(f"--endpoint: {error}.") from None
 
 
-async def run_until_signal(args: Namespace) -> DemoResult | signal.Signals:
+async def run_until_signal(args: Namespace) -> Verdict | signal.Signals:
     """Run a demo to its end, or until a signal; return the verdict or the signal."""
-    outcomes: list[DemoResult | signal.Signals] = []
+    outcomes: list[Verdict | signal.Signals] = []
     with trio.open_signal_receiver(*STOP_SIGNALS) as signals:
         async with trio.open_nursery() as nursery:
 
@@ -123,7 +127,7 @@ async def run_until_signal(args: Namespace) -> DemoResult | signal.Signals:
     return outcomes[0]
 
 
-async def run_demo(args: Namespace) -> DemoResult:
+async def run_demo(args: Namespace) -> Verdict:
     """Run a demo on the cluster of `--endpoint`, or on a new one."""
     if args.against:
         print(f"Connecting to the cluster at {args.against} ...", flush=True)
@@ -145,7 +149,7 @@ async def run_demo_on_cluster(
     urls: Sequence[str],
     access: Access,
     kill_leader: Callable[[], Awaitable[None]] | None = None,
-) -> DemoResult:
+) -> Verdict:
     """Run a demo on this cluster."""
     terminal = Terminal(NAMES)
     with ExitStack() as cleanup:
@@ -154,14 +158,13 @@ async def run_demo_on_cluster(
             return cleanup.enter_context(closing(Link(urls, access)))
 
         async with trio.open_nursery() as nursery:
-            runner = DemoRunner(
+            site = DemoSite(
                 connect,
-                nursery,
-                log=terminal.print_line,
-                kill_leader=kill_leader or no_leader_to_kill,
-                fault=args.fault,
+                lambda event: terminal.print_line(event.actor, event.action),
+                lambda: nursery.start_soon(kill_leader or no_leader_to_kill),
             )
-            verdict = await DEMOS[args.name].run(runner, args.naive)
+            system = read_use_file(args.name, naive=args.naive)
+            verdict = await Runner(system, site, DEMOS[args.name].plan(args.fault)).run()
             nursery.cancel_scope.cancel()
     return verdict
 

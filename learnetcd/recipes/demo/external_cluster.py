@@ -18,7 +18,7 @@ import trio
 from learnetcd.client import AnyClient, ClientError, KeyNotFoundError, RequestRejectedError
 from learnetcd.errors import UserError, unwrap_exception_group
 from learnetcd.recipes.demo.access import Access
-from learnetcd.recipes.demo.demos import DemoResult
+from learnetcd.recipes.system.history import Verdict
 
 DEMO_DIRECTORIES = ("/services", "/topics", "/config", "/locks", "/queues", "/elections")
 CLEANUP_TIMEOUT_S = 5
@@ -32,8 +32,8 @@ POLL_INTERVAL_S = 0.5
 
 
 async def run_on_external_cluster(
-    url: str, access: Access, run_demo: Callable[[], Awaitable[DemoResult]]
-) -> DemoResult:
+    url: str, access: Access, run_demo: Callable[[], Awaitable[Verdict]]
+) -> Verdict:
     """Run a demo, then delete its keys. Raise `UserError` if no verdict is possible."""
     monitor = Monitor(url, access)
     with closing(access.transport(CONNECT_TIMEOUT_S)) as transport:

@@ -1,10 +1,8 @@
 """A demo program's connection to a real cluster, which imitates the faults."""
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Callable, Mapping, Sequence
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
-
-import trio
 
 from learnetcd.client.failover import Body
 from learnetcd.etcd.api_v2.http import HttpResponse
@@ -16,35 +14,14 @@ class Link:
     """A `Connection`, and the transport of its client."""
 
     def __init__(self, urls: Sequence[str], access: Access) -> None:
-        self._running = trio.Event()
-        """Set while the program is not paused."""
-        self._running.set()
         self._is_cut = False
         self._transport = access.transport()
         self.client = access.client(urls, self)
 
-    def pause(self) -> None:
-        """Hold back all requests and responses."""
-        self._running = trio.Event()
-
-    def resume(self) -> None:
-        """Let them pass again."""
-        self._running.set()
-
-    def cut(self) -> None:
-        """Fail all requests and responses."""
-        self._is_cut = True
-
-    def heal(self) -> None:
-        """Let them succeed again."""
-        self._is_cut = False
-
-    def crash(self) -> None:
-        """Keep the program's last requests from reaching the cluster."""
-        self.cut()
-
-    def record(self, text: str) -> None:
-        """Do nothing: only a simulated run is recorded."""
+    def disturb(self, verb: str) -> None:
+        """Fail all requests and responses during a cut, and the cleanup of a killed program."""
+        if verb in ("cut", "kill", "heal"):
+            self._is_cut = verb != "heal"
 
     async def request(
         self,
@@ -55,9 +32,9 @@ class Link:
         body: bytes = b"",
     ) -> HttpResponse:
         """Send a request, unless the connection is cut."""
-        await self._before_send(url)
+        self._before_send(url)
         response = await self._transport.request(url, method, path, headers, body)
-        await self._after_receive()
+        self._after_receive()
         return response
 
     @asynccontextmanager
@@ -65,25 +42,23 @@ class Link:
         self, url: str, path: str, headers: Mapping[str, str]
     ) -> AsyncIterator[tuple[HttpResponse, Body]]:
         """Send a long-running request, unless the connection is cut."""
-        await self._before_send(url)
+        self._before_send(url)
         async with self._transport.stream(url, path, headers) as (head, body):
-            yield head, DelayedBody(body, self._after_receive)
+            yield head, CuttableBody(body, self._after_receive)
 
     async def start_request(
         self, url: str, method: str, path: str, headers: Mapping[str, str], body: bytes
     ) -> tuple[HttpResponse, Body]:
         """Like `stream`, but for any HTTP method. The caller must close the body."""
-        await self._before_send(url)
+        self._before_send(url)
         head, rest = await self._transport.start_request(url, method, path, headers, body)
-        return head, DelayedBody(rest, self._after_receive)
+        return head, CuttableBody(rest, self._after_receive)
 
-    async def _before_send(self, url: str) -> None:
-        await self._running.wait()
+    def _before_send(self, url: str) -> None:
         if self._is_cut:
             raise NotConnectedError(f"cannot connect to {url}")
 
-    async def _after_receive(self) -> None:
-        await self._running.wait()
+    def _after_receive(self) -> None:
         if self._is_cut:
             raise NoResponseError("the connection was lost")
 
@@ -93,16 +68,16 @@ class Link:
 
 
 @dataclass(frozen=True, slots=True)
-class DelayedBody:
-    """A response body that is held back while the program is paused."""
+class CuttableBody:
+    """A response body that fails while the connection is cut."""
 
     body: Body
-    after_receive: Callable[[], Awaitable[None]]
+    after_receive: Callable[[], None]
 
     async def read_chunk(self) -> bytes:
-        """Return the next chunk, once the program is running."""
+        """Return the next chunk."""
         chunk = await self.body.read_chunk()
-        await self.after_receive()
+        self.after_receive()
         return chunk
 
     def send_eof(self) -> None:

@@ -299,6 +299,11 @@ class Board:
         return any(row.holds for row in self.rows)
 
     @property
+    def is_timeline(self) -> bool:
+        """Whether its rows are the lanes of programs. A history's clients have cards instead."""
+        return self.axis == TIME_AXIS and not any(row.card for row in self.rows)
+
+    @property
     def member(self) -> int:
         """On a map, the member whose parts it shows."""
         return next((row.member for row in self.rows if row.holds), 0)

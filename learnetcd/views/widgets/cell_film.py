@@ -1,5 +1,6 @@
 """The picture below a chapter's cell: a recorded player, and its opening step as a still."""
 
+import html
 from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any, NamedTuple
@@ -7,8 +8,11 @@ from typing import Any, NamedTuple
 from learnetcd.view_model.model import Beat
 from learnetcd.view_model.run import Beats
 from learnetcd.views.figures.images.stage_still import WIDE, captioned_frame
+from learnetcd.views.widgets.stage_page import render_page
 from learnetcd.views.widgets.stage_script import build_film_script, heading
 
+VERBATIM = 'class="tex2jax_ignore mathjax_ignore" style="white-space: pre-wrap"'
+FRAME_STYLE = "height: clamp(430px, 100vh - 150px, 720px); width: 100%; border: 0"
 MAX_BEATS = 40
 """Earlier ones are left out, to keep a page small."""
 
@@ -39,3 +43,10 @@ def film_so_far(run: Beats) -> CellFilm:
     film = film_of(heading(view.title), beats)
     film.script.update(layers=sorted({*view.layers, "logs"}), counts_from=first)
     return film
+
+
+def film_html(text: str, film: CellFilm) -> str:
+    """Some text, above a frame with the player."""
+    page = html.escape(render_page(film.script, light=False))
+    frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{page}"></iframe>'
+    return f"<pre {VERBATIM}>{html.escape(text)}</pre>{frame}"

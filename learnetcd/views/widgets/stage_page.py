@@ -40,6 +40,14 @@ const stage = new ({stage}).Stage();
 stage.element.classList.add("fills");
 const isInCell = location.href === "about:srcdoc";
 if (isInCell) stage.element.classList.add("in-cell");
+const notebook = window.frameElement?.ownerDocument.body;
+if (notebook?.dataset.jpThemeLight) {{ // a frame does not inherit JupyterLab's theme
+  const follow = () => {{
+    document.body.dataset.theme = notebook.dataset.jpThemeLight === "true" ? "light" : "dark";
+  }};
+  new MutationObserver(follow).observe(notebook, {{ attributeFilter: ["data-jp-theme-light"] }});
+  follow();
+}}
 document.body.append(stage.element);
 stage.show({script});
 if (!isInCell) stage.element.focus({{ focusVisible: false }}); // a notebook keeps its keyboard

@@ -132,7 +132,9 @@ class Cell:
     @property
     def runs_in_browser(self) -> bool:
         """Whether the site's Python, which cannot plot and has no sockets or threads, runs it."""
-        needs_thread = re.search(r"\blesson\.(use|kubernetes)\(|\bmine\.etcdctl\(", self.code)
+        needs_thread = re.search(
+            r"\blesson\.(use|check_client|kubernetes)\(|\bmine\.etcdctl\(", self.code
+        )
         return not (self.is_plot or self.needs_unix or needs_thread)
 
 

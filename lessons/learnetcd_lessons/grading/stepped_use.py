@@ -12,6 +12,6 @@ def tell_use(program: Path, name: str, *, naive: bool) -> tuple[str, CellFilm]:
     run = UseRun(name, program, naive=naive)
     run.finish()
     lines = [moment.step.caption for moment in run.moments]
-    lines.append(run.step.reason if run.step.verdict else "The programs have still not finished.")
+    lines.append(run.step.reason)
     text = "\n".join(fill(line, 80, subsequent_indent="  ") for line in lines)
     return text, film_of(run.view().title, run.beats_with_code())

@@ -4,8 +4,7 @@ import html
 from dataclasses import dataclass, field
 
 from learnetcd.views.figures.canvas.figure import Figure
-from learnetcd.views.widgets.cell_film import CellFilm
-from learnetcd.views.widgets.stage_page import render_page
+from learnetcd.views.widgets.cell_film import CellFilm, film_html
 from learnetcd_lessons.content import lesson, worked
 from learnetcd_lessons.content.chapter import Chapter
 from learnetcd_lessons.content.markup import VERBATIM, feedback_html, hints_html
@@ -16,7 +15,6 @@ from learnetcd_tui.guide import PageRun
 WINDOW_STYLE = "display: flex; flex-direction: column; min-height: min(760px, 100vh - 130px)"
 """The text and the page share what Jupyter's bars leave of the window, so Next stays in view."""
 FRAME_STYLE = "flex: 1 0 430px; width: 100%; border: 0; margin: 0"
-FILM_STYLE = "height: clamp(430px, 100vh - 150px, 720px); width: 100%; border: 0"
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,10 +37,7 @@ class CellOutput:
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Return the text and the picture as HTML, for a notebook."""
         if self.film:
-            page = html.escape(render_page(self.film.script, light=False))
-            frame = f'<iframe style="{FILM_STYLE}" srcdoc="{page}"></iframe>'
-            text = f"<pre {VERBATIM}>{html.escape(self.text)}</pre>"
-            return {"text/html": text + frame, "text/plain": repr(self)}
+            return {"text/html": film_html(self.text, self.film), "text/plain": repr(self)}
         markup = f"<p {VERBATIM}>{feedback_html(self.text)}</p>{hints_html(self.hints)}"
         if self.figure:
             markup += self.figure.svg

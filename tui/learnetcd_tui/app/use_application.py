@@ -1,4 +1,4 @@
-"""The TUI for one of etcd's uses: `learnetcd tui --scenario lock`."""
+"""The TUI for programs that use etcd, such as `learnetcd tui --scenario lock`."""
 
 import argparse
 from collections.abc import Callable
@@ -7,9 +7,10 @@ from functools import partial
 
 from learnetcd.checks.tiny.editions import find_copy
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.uses.performance import FaultVerb, UseFault
-from learnetcd.tiny_stepper.frontends.uses.run import NOTHING_TO_SHOW, UseRun
+from learnetcd.recipes.system.history import Verb
+from learnetcd.tiny_stepper.frontends.uses.run import NOTHING_TO_SHOW, SystemRun, UseRun
 from learnetcd.tiny_stepper.frontends.uses.saved_use import read_use, write_use
+from learnetcd.tiny_stepper.frontends.uses.steps import UseFault
 from learnetcd.util.platforms import shell_command
 from learnetcd.util.run_files import save_as
 from learnetcd.util.text import user_path
@@ -20,17 +21,18 @@ from learnetcd_tui.app.run_application import RunApplication
 from learnetcd_tui.app.saver import Saver
 from learnetcd_tui.app.tiny_keys import SCENARIOS, choose_scenario
 from learnetcd_tui.dialogs.list_dialog import ListDialog
-from learnetcd_tui.option_names import flag_for_attribute, saved_tiny_run
+from learnetcd_tui.option_names import flag_for_attribute, is_client_file, saved_tiny_run
 from learnetcd_tui.painters import keys
 from learnetcd_tui.painters.state import KeyHint, StageState
 
 MEMBERS = ("S1", "S2", "S3")
 
-SWITCH = Key("o,O", "o", "switch", "go", "switch between the recipe and its naive version")
+SWITCH = Key("o,O", "o", "switch", "go", "switch between the correct and the naive version")
 START_AGAIN = Key("0", "0", "start_again", "go", "start again, without your own faults")
+RAFT = Key("enter,tab", "Enter", "raft", "go", "follow this step inside etcd", "inside etcd")
 SAVE = Key("w", "w", "save", "open", "save this run")
-FAULT_KEYS: dict[Key, FaultVerb] = {
-    Key("U", "U", "resume", "break", "resume a program, or restart a member", "resume"): "resume",
+FAULT_KEYS: dict[Key, Verb] = {
+    Key("U", "U", "resume", "break", "resume or restart a program or member", "resume"): "resume",
     Key("H", "H", "reconnect", "break", "reconnect a program or a member", "reconnect"): "heal",
     Key("K", "K", "kill", "break", "kill a program, or crash a member", short="kill"): "kill",
     Key("Z", "Z", "pause", "break", "pause a program", short="pause"): "pause",
@@ -38,6 +40,7 @@ FAULT_KEYS: dict[Key, FaultVerb] = {
 }
 """The footer has room for three, and lists those that are possible."""
 CODE = KeyHint("e", "e", "code")
+RETURN = KeyHint("escape", "Esc", "back to the programs")
 
 
 def open_use(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplication]]:
@@ -47,26 +50,40 @@ def open_use(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplicatio
             raise UserError(f"--scenario {args.scenario} cannot take {flag_for_attribute(name)}.")
     folder = find_copy(args.tiny, args.own_copies) if args.tiny else None
     options = ("--tiny", args.tiny) if args.tiny else ()
+    seed = 1 if args.seed is None else args.seed
+    if is_client_file(args.scenario):
+        from learnetcd_tui.app.client_application import open_client  # lazy: it extends this module
+
+        return open_client(args, folder, seed)
     if name := saved_tiny_run(args):
         run, notice = read_use(user_path(name), folder)
     else:
-        run, notice = UseRun(args.scenario, folder, 1 if args.seed is None else args.seed), ""
+        run, notice = UseRun(args.scenario, folder, seed), ""
     return run, partial(UseApplication, notice=notice, reopening=options)
 
 
-class UseApplication(RunApplication):
-    """A fault's key asks whom it hits, and `e` goes from a program's line to the store's method."""
+class SystemApplication(RunApplication):
+    """A fault's key asks whom it hits, `e` goes through a step's code, and Enter down to Raft."""
 
-    own_keys = (SWITCH, START_AGAIN, *FAULT_KEYS, SAVE, SCENARIOS)
+    own_keys: tuple[Key, ...] = (RAFT, START_AGAIN, *FAULT_KEYS)
 
-    def __init__(self, run: Run, notice: str, reopening: tuple[str, ...], **options: bool) -> None:
-        """`reopening` has the options with which a saved run gets the same code."""
+    def __init__(self, run: Run, **options: bool) -> None:
         super().__init__(run, **options)  # type: ignore[arg-type]
-        assert isinstance(run, UseRun)
-        self.use, self._copy = run, reopening[1:]
-        self.saver = UseSaver(self, run, reopening)
-        self.player.notice = notice
+        assert isinstance(run, SystemRun)
+        self.use = run
+        self.status = ""
+        """A line below each step's reason."""
         self.pane.use_spare_room(True)
+
+    def open(self, run: SystemRun) -> None:
+        """Show the programs of a run."""
+        self.use = run
+        self.player.open(run)
+
+    @property
+    def _is_inside(self) -> bool:
+        """Whether it shows etcd's members instead of the programs."""
+        return self.controller.run is not self.use
 
     @property
     def spare_tab(self) -> str:
@@ -78,28 +95,31 @@ class UseApplication(RunApplication):
         return self.pane.tab == "code" or self.pane.fills_room
 
     def screen_state(self) -> StageState:
-        """The verdict offers the other version."""
+        """Below the caption goes the reason, and what to do next."""
         state = super().screen_state()
+        if self._is_inside:
+            return replace(state, hint="", keys=(keys.NEXT, keys.BACK, RETURN, keys.QUIT))
         step = self.use.step
-        other = "recipe" if self.use.is_naive else "naive version"
         hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
-        hints.append(KeyHint(SWITCH.name, SWITCH.label, other))
+        hints += self.version_hints()
         if step.verdict:
             hints.append(KeyHint(START_AGAIN.name, START_AGAIN.label, "start again"))
         if step.calls:
             hints.append(CODE._replace(text="next call") if self._shows_code else CODE)
         if self.pane.tab:
             hints.append(keys.CLOSE)
+        if any(call.member == "etcd" for call in step.calls):
+            hints.append(KeyHint(RAFT.name, RAFT.label, RAFT.short))
         for key, verb in FAULT_KEYS.items():
             if self._targets(verb):
                 hints.append(KeyHint(key.name, key.label, key.short))
-        invitation = f" Press {SWITCH.label} to see the {other}." if step.verdict else ""
+        invitation = self.invitation() if step.verdict else ""
         ahead = self.use.moments[state.view.number + 1 :]
         if fault := next((moment.fault for moment in ahead if moment.fault), None):
-            invitation = f" Your fault ({' '.join(fault)}) is ahead: 0 starts again without it."
+            invitation = f"Your fault ({' '.join(fault)}) is ahead: 0 starts again without it."
         return replace(
             state,
-            aside=(step.reason + invitation).strip(),
+            aside=f"{step.reason} {invitation}\n{self.status}".strip(),
             hint="",
             subtitle=f"etcd's members: {step.members}",
             clock=f"{step.now_ms / 1000:.1f} s",
@@ -108,11 +128,22 @@ class UseApplication(RunApplication):
             keys=(*hints, keys.QUIT),
         )
 
+    def version_hints(self) -> list[KeyHint]:
+        """The key for another version of the programs, if there is one."""
+        return []
+
+    def invitation(self) -> str:
+        """What to do after the verdict."""
+        verdict = self.use.step.verdict
+        return "" if verdict and verdict.held else "Save a fix, and the search runs again."
+
     def press(self, name: str) -> None:
         """Handle a key."""
         key = next((key for key in self.own_keys if name in key.keys.split(",")), None)
         self.player.notice = ""
-        if name == CODE.name:
+        if self._is_inside:
+            self._press_inside(name)
+        elif name == CODE.name:
             self._show_next_call()
         elif name == "z":  # it is undo, and needs no reminder of Shift-Z
             self._press_exactly(name)
@@ -120,32 +151,30 @@ class UseApplication(RunApplication):
             self.player.notice = "To choose a member or a program, press Shift-K or Shift-C."
         elif key is None:
             super().press(name)
-        elif key in (SWITCH, START_AGAIN):
-            self.spoken_keys()[key]("")
-        elif key == SCENARIOS:
-            choose_scenario(self, self._copy)
-        elif key == SAVE:
-            self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
         else:
+            self.press_own(key)
+
+    def press_own(self, key: Key) -> None:
+        """Handle one of `own_keys`."""
+        if key == RAFT:
+            self.player.pause()
+            with self.working():
+                self.player.open(self.use.inside())
+        elif key in FAULT_KEYS:
             self._ask_for_target(key)
+        else:
+            self.spoken_keys()[key]("")
+
+    def _press_inside(self, name: str) -> None:
+        if name == RETURN.name and not self.pane.tab:
+            self.open(self.use)
+        else:
+            super().press(name)
 
     def spoken_keys(self) -> dict[Key, Callable[[str], object]]:
         """A fault's target follows its key, as in `K Bob`."""
         faults = {key: partial(self._inject, key) for key in FAULT_KEYS}
-        move, use = self.player.move, self.use
-        return {
-            SWITCH: lambda _: move(use.switch),
-            START_AGAIN: lambda _: move(partial(use.start_again, naive=use.is_naive)),
-            SAVE: self.saver.save,
-            **faults,
-        }
-
-    def perform_key(self, key: Key) -> None:
-        """End also takes the steps that have not happened yet."""
-        if key.action == "last":
-            self.controller.move(self.use.finish)
-        else:
-            super().perform_key(key)
+        return {START_AGAIN: lambda _: self.player.move(self.use.start_again), **faults}
 
     def _show_next_call(self) -> None:
         self.player.pause()
@@ -159,7 +188,7 @@ class UseApplication(RunApplication):
         self.player.land()
         self.pane.open("code")
 
-    def _targets(self, verb: FaultVerb) -> list[str]:
+    def _targets(self, verb: Verb) -> list[str]:
         return [fault.target for fault in self.use.step.faults if fault.verb == verb]
 
     def _ask_for_target(self, key: Key) -> None:
@@ -187,6 +216,49 @@ class UseApplication(RunApplication):
             self.player.notice = f"There is nobody to {key.short}."
         else:
             self.player.notice = f"Expected one of {', '.join(targets)}, but got {answer!r}."
+
+
+class UseApplication(SystemApplication):
+    """One of the seven uses, which has two versions, and can be saved."""
+
+    use: UseRun
+    own_keys = (SWITCH, *SystemApplication.own_keys, SAVE, SCENARIOS)
+
+    def __init__(self, run: Run, notice: str, reopening: tuple[str, ...], **options: bool) -> None:
+        """`reopening` has the options with which a saved run gets the same code."""
+        super().__init__(run, **options)
+        self._copy = reopening[1:]
+        self.saver = UseSaver(self, self.use, reopening)
+        self.player.notice = notice
+
+    @property
+    def _other(self) -> str:
+        return "correct version" if self.use.is_naive else "naive version"
+
+    def version_hints(self) -> list[KeyHint]:
+        """The other version is one key away."""
+        return [KeyHint(SWITCH.name, SWITCH.label, self._other)]
+
+    def invitation(self) -> str:
+        """The verdict offers it."""
+        return f"Press {SWITCH.label} to see the {self._other}."
+
+    def press_own(self, key: Key) -> None:
+        """Two keys ask a question first."""
+        if key == SCENARIOS:
+            choose_scenario(self, self._copy)
+        elif key == SAVE:
+            self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
+        else:
+            super().press_own(key)
+
+    def spoken_keys(self) -> dict[Key, Callable[[str], object]]:
+        """With the switch, and saving."""
+        own: dict[Key, Callable[[str], object]] = {
+            SWITCH: lambda _: self.player.move(self.use.switch),
+            SAVE: self.saver.save,
+        }
+        return own | super().spoken_keys()
 
 
 class UseSaver(Saver):

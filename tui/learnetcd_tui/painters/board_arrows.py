@@ -46,6 +46,8 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[BoardArrow, Path]:
             corners = [(near, start), (far, start), (far, end), (near, end)]
         elif all(end in tiles for end in ends):
             source, target = (tiles[end] for end in ends)
+            if board.is_timeline and _are_stacked(source, target):
+                continue  # a detour would run into the next event
             if arrow.starts_vertically:
                 corners = _route_between_tiles(target, source, tiles.values())[::-1]
             else:
@@ -56,6 +58,11 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[BoardArrow, Path]:
                 corners.reverse()
         paths[arrow] = path_cells(corners)
     return paths
+
+
+def _are_stacked(one: Box, other: Box) -> bool:
+    """Whether two tiles touch, one above the other."""
+    return abs(one.y - other.y) == one.height and one.x <= other.right and other.x <= one.right
 
 
 def _route_between_tiles(source: Box, target: Box, tiles: Iterable[Box]) -> Path:

@@ -157,12 +157,16 @@ def lay_out(board: Board, width: int, height: int) -> BoardLayout:
 
 
 def _densities(board: Board, height: int) -> Sequence[Density]:
-    """Memory gives up its boxes before its gaps, because its arrows join neighboring rows."""
-    if not is_memory(board):
+    """A board whose arrows join neighboring rows gives up its boxes before its gaps."""
+    if not _joins_neighbors(board):
         return DENSITIES
     plain = [density for density in DENSITIES if not density.has_boxed_tiles]
     plain.sort(key=lambda density: -density.gap)
     return [DENSITIES[0], *plain] if height >= MEMORY_BOXED_HEIGHT else plain
+
+
+def _joins_neighbors(board: Board) -> bool:
+    return is_memory(board) or board.is_timeline
 
 
 def card_lines(row: BoardRow, count: int) -> list[Text]:
@@ -267,7 +271,7 @@ def _stack_rows(board: Board, layout: BoardLayout, width: int) -> BoardLayout:
         is_new_group = row.group != previous_group
         is_after_plain_row = previous is not None and previous.card is None
         needs_gap = row.card or is_new_group or not layout.density.has_boxed_tiles
-        if is_after_plain_row and (needs_gap or is_memory(board)):
+        if is_after_plain_row and (needs_gap or _joins_neighbors(board)):
             top += layout.density.gap
         if is_new_group and (row.group or layout.density.has_group_separator):
             top += 1

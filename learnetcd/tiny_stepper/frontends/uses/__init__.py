@@ -1,5 +1,6 @@
-"""etcd's seven uses: the programs of `learnetcd.recipes.demo`, stepped on the tiny edition.
+"""A system of clients (`learnetcd.recipes.system`) on the tiny edition: a user's, or a shipped use.
 
-Modules, in reading order: `run` (the steps so far), `performance` (what makes a step), `captions`,
-`board` (the picture), `code`, `saved_use`.
+Modules, in reading order: `simulation` (one run), `events` (its words), `search` (for the faults
+that break it), `check` (the search's report); `steps` (a run as the views show it), `captions`,
+`timeline` (the picture), `code`, `run` (moving, and adding faults), `saved_use`.
 """

@@ -1,19 +1,17 @@
-"""The code of a step: the line of the program that sent a request, and the store's method."""
+"""The code of a step: the program's own line, the recipe's, and the store's method."""
 
 import ast
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from functools import reduce
-from inspect import getsourcelines
-from itertools import product
 from pathlib import Path
 from traceback import walk_stack
-from types import FrameType
+from types import CodeType, FrameType
 
 from learnetcd import recipes
-from learnetcd.recipes import lock
-from learnetcd.recipes.demo.reports import Action, Report, select
 from learnetcd.recipes.presence import Presence
+from learnetcd.recipes.system.definition import System
+from learnetcd.recipes.system.history import Event
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_judge.implementation import Implementation
 from learnetcd.tiny_stepper.simulator.loading.folds import Fold, apply_folds
@@ -29,92 +27,70 @@ METHODS: dict[type, dict[str, str]] = {
     api.Revoke: {"revoke": "history.append"},
 }
 """What is worth reading for each request, with some text from the line that matters most."""
-PLUMBING = ("demo_runner.py", "presence.py", "session.py")
-LINES = {
-    Action.FINDS: "mirror.changed(",
-    Action.CALLS: "balancer.choose(",
-    Action.CALLS_IN_VAIN: "balancer.choose(",
-    Action.RECEIVES: "async for",
-    Action.AWAITS_SIGNAL: "wait_until(",
-    Action.STARTS: "wait_until(",
-    Action.AWAITS_LOCK: "locked(",
-    Action.AWAITS_JOB: "claimed(",
-    Action.CAMPAIGNS: "leading(",
-    Action.STEPS_DOWN: "seconds_left",
-    Action.COMMANDS_LATE: "seconds_left",
-}
-"""For a report that follows no request, some text from the program's line that matters."""
-WRITES = (Action.WRITES, Action.OVERWRITES, Action.IS_REJECTED)
+PLUMBING = ("presence.py", "session.py", "background.py")
+MAX_VALUE_LENGTH = 40
 
 
-def calling_line(program: str) -> CodeView | None:
-    """The innermost line of a recipe or a demo that the running task is at, unless it renews."""
-    if any(frame.f_code.co_qualname == "Renewal.run" for frame, _ in walk_stack(None)):
-        return None
-    return next((_view_of_line(frame, frame.f_lineno, program) for frame in _frames()), None)
+def own_views(system: System, event: Event, frames: Sequence[FrameType]) -> list[CodeView]:
+    """The lines of the system's own code in an event, or else the function that it is about."""
+    owners = [event.actor or "the guarantee", system.outside]
+    views = [
+        _view(frame.f_code, system.texts[frame.f_code.co_filename], owner, frame)
+        for owner, frame in zip(owners, frames, strict=False)
+    ]
+    name = system.programs[0] if event.kind == "start" else event.actor
+    function = system.mains.get(name)
+    if event.kind == "exit" and not name:
+        function = next(iter(system.guarantees.values()))
+    if not views and (code := getattr(function, "__code__", None)):
+        views = [_view(code, system.texts[code.co_filename], name or owners[0], None)]
+    return [view for view in views if view]
 
 
-def reported_code(reports: Sequence[Report], *, naive: bool) -> list[CodeView]:
-    """The code behind the latest report, which the running task is making, if it sent nothing."""
-    report = reports[-1]
-    if report.action in WRITES:  # repeat the write, on a storage that has had the same ones
-        storage = lock.Storage()
-        for earlier in select(reports[:-1], Action.WRITES, Action.OVERWRITES):
-            storage.write_naively(earlier.program, earlier.token)
-        with record([lock.__file__]) as calls, suppress(lock.StaleTokenError):
-            (storage.write_naively if naive else storage.write)(report.program, report.token)
-        return [view_of(calls[0], "the storage", "self.fence =" if naive else "if fence <")]
-    if report.action in LINES:
-        texts = ["_naively(", LINES[report.action]] if naive else [LINES[report.action]]
-        for frame, text in product(_frames(), texts):
-            lines, first = getsourcelines(frame)
-            if numbers := [at for at, line in enumerate(lines[1:], first + 1) if text in line]:
-                return [_view_of_line(frame, numbers[0], report.program)]
+def recipe_views(program: str) -> list[CodeView]:
+    """The innermost line of a recipe that the running task is at, if any."""
+    for frame, _ in walk_stack(None):
+        path = Path(frame.f_code.co_filename)
+        is_recipe = path.parent == RECIPES and path.name not in PLUMBING
+        if is_recipe and (view := _view(frame.f_code, path.read_text("utf-8"), program, frame)):
+            return [view]
     return []
 
 
-def _frames() -> Iterator[FrameType]:
-    """The running task's calls of the recipes' and the demos' own functions, innermost first."""
-    for frame, _ in walk_stack(None):
-        path = Path(frame.f_code.co_filename)
-        is_function = not frame.f_code.co_name.startswith("<")
-        if is_function and RECIPES in path.parents and path.name not in PLUMBING:
-            yield frame
-
-
-def _view_of_line(frame: FrameType, line: int, program: str) -> CodeView:
-    path = Path(frame.f_code.co_filename)
-    source = parse_source(path.read_text("utf-8"))
-    function = source.functions[frame.f_code.co_firstlineno]
-    statement = source.statement_at(line)
-    marked = own_lines(statement)
+def _view(code: CodeType, text: str, owner: str, frame: FrameType | None) -> CodeView | None:
+    source = parse_source(text)
+    function = source.functions.get(code.co_firstlineno)
+    if function is None:  # a lambda, or code whose text Python has not kept
+        return None
+    statement = source.statement_at(frame.f_lineno if frame else function.lineno)
+    marked = own_lines(statement) if frame else ()
     summary = (ast.get_docstring(function) or "").partition("\n")[0]
     docstring = own_lines(function.body[0]) if summary else ()
-    values = ", ".join(dict.fromkeys(_values(statement, frame)))
+    values = ", ".join(dict.fromkeys(_values(statement, frame))) if frame else ""
     lines = tuple(
         CodeLine(
             number,
             source.lines[number - 1][function.col_offset :],
-            ran=number == function.lineno or number in marked,
-            value=values if number == marked[-1] else "",
+            ran=number == function.lineno or number in marked or not marked,
+            value=values if number in marked[-1:] else "",
             is_decisive=number in marked,
         )
         for number in range(function.lineno, (function.end_lineno or 0) + 1)
         if number not in docstring
     )
-    name = path.relative_to(RECIPES.parent).as_posix()
-    return CodeView(program, name, (), function.name, lines, summary)
+    return CodeView(owner, Path(code.co_filename).name, (), function.name, lines, summary)
 
 
 def _values(statement: ast.AST, frame: FrameType) -> Iterator[str]:
-    """The variables and attributes of a statement that hold a text or a number."""
+    """The variables and attributes of a statement that hold a text, a number or a short list."""
     for node in ast.walk(statement):
         is_read = isinstance(node, ast.Name | ast.Attribute) and isinstance(node.ctx, ast.Load)
         if is_read and getattr(node, "lineno", 0) in own_lines(statement):
             variable, *attributes = ast.unparse(node).split(".")
             with suppress(KeyError, AttributeError):
                 value = reduce(getattr, attributes, frame.f_locals[variable])
-                if isinstance(value, str | int) and value != "":
+                is_short = isinstance(value, list) and len(repr(value)) <= MAX_VALUE_LENGTH
+                if is_short or (isinstance(value, str | int) and value != ""):
                     yield f"{ast.unparse(node)} = {value!r}"
                 elif isinstance(value, float):
                     yield f"{ast.unparse(node)} = {value:.1f}"

@@ -1,27 +1,25 @@
-"""A use as a run for the views. It is determined by the user's faults, and the steps they follow.
+"""A system's run for the views: one of the seven uses, or the run that a search has found.
 
     run = UseRun("lock")
     run.next().beat.caption
     run.inject(UseFault("kill", "Alice"))
 
-The programs run in a thread of their own, and only while their caller waits. Every step is kept, so
-only a new fault after going back needs a new performance, which repeats the earlier faults.
+A run is determined by its faults. It is played to its end at once, and again for each new fault.
 """
 
-import weakref
 from dataclasses import replace
 from pathlib import Path
-from queue import SimpleQueue
-from threading import Thread
 from typing import NamedTuple
 
-from learnetcd.errors import UserError, unknown_name_error
-from learnetcd.recipes.demo.demos import DEMOS
+from learnetcd.errors import UserError
+from learnetcd.recipes.demo.demos import DEMOS, read_use_file
+from learnetcd.recipes.system.definition import System
 from learnetcd.tiny.raft import Log
 from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
-from learnetcd.tiny_stepper.frontends.uses.captions import NO_MAJORITY
-from learnetcd.tiny_stepper.frontends.uses.performance import Performance, UseFault, UseStep
-from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
+from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
+from learnetcd.tiny_stepper.frontends.uses.search import FaultSearch, Plan
+from learnetcd.tiny_stepper.frontends.uses.simulation import simulated_sources
+from learnetcd.tiny_stepper.frontends.uses.steps import Narration, UseFault, UseStep
 from learnetcd.view_model.code import CodeView
 from learnetcd.view_model.code.view import NO_CODE
 from learnetcd.view_model.focus.boards import with_boards
@@ -29,115 +27,107 @@ from learnetcd.view_model.model import Beat, StageView
 from learnetcd.view_model.run import Bookmark, Film
 
 NOTHING_TO_SHOW = replace(NO_CODE, summary="This step has no code to show.")
-MAX_STEPS = 40
-"""A use takes under twenty, but may never end on an etcd with a bug."""
 
 
 class UseMoment(NamedTuple):
-    """A step, with the user's fault that has caused it, if any."""
+    """A step, with the user's fault that it shows, if any."""
 
     fault: UseFault | None
     step: UseStep
     beat: Beat
-    is_naive: bool
+    narration: Narration
 
 
-class UseRun(Film):
-    """The steps of a use so far, and the current one."""
+class SystemRun(Film):
+    """The steps of a system under some faults, and the current one."""
+
+    use = ""
+    """The name of a shipped system."""
 
     def __init__(
-        self, use: str, folder: Path | None = None, seed: int = 1, *, naive: bool = False
+        self, system: System, plan: Plan, folder: Path | None, seed: int, size: int = 3
     ) -> None:
-        if use not in DEMOS:
-            raise unknown_name_error("use", use, DEMOS)
-        super().__init__("", ())
-        self.use = use
+        """The user's own faults are added to those of the plan."""
+        super().__init__(system.title, ())
         self.seed = seed
-        self.sources = read_sources(folder, v3=True)
+        self.sources = simulated_sources(folder, size)
         self.moments: tuple[UseMoment, ...] = ()
         self.call = 0
         """Which of the current step's calls `code` shows."""
-        self._thread: _PerformanceThread | None = None
-        """One that is at the last moment, if there is one."""
-        self._places: dict[bool, Bookmark] = {}
-        """Where `switch` has left the naive version (True) and the recipe."""
-        self.start_again(naive=naive)
+        self._plan = plan
+        self._play(system, ())
+
+    @staticmethod
+    def found_by(search: FaultSearch, otherwise: Plan = ()) -> SystemRun:
+        """A search's failure, on three members if it goes the same way there."""
+        system, result = search.system, search.result
+        if not search.found_in:
+            return SystemRun(system, otherwise, search.folder, search.seed)
+        run = SystemRun(system, result.plan, search.folder, search.seed)
+        verdict = run.moments[-1].step.verdict
+        if verdict and verdict.held is False:
+            return run
+        return SystemRun(system, result.plan, search.folder, search.seed, result.size)
+
+    @property
+    def system(self) -> System:
+        """What runs."""
+        return self.moments[0].narration.runner.system
 
     @property
     def step(self) -> UseStep:
         """The current step."""
         return self.moments[self._number].step
 
-    def start_again(self, *, naive: bool) -> None:
-        """Begin the recipe or its naive version, without the user's faults."""
-        self.is_naive = naive
-        self._thread = None
-        self._extend((), None)
-
-    def switch(self) -> None:
-        """Go to the other version, at the place where it was left."""
-        self._places[self.is_naive] = self.bookmark()
-        if place := self._places.get(not self.is_naive):
-            self.return_to(place)
-        else:
-            self.start_again(naive=not self.is_naive)
+    def start_again(self) -> None:
+        """Go to the first step, and drop the user's faults."""
+        self._play(self.system, ())
+        self.seek(0)
 
     def finish(self) -> None:
-        """Go to the verdict, or as far as etcd's members allow."""
+        """Go to the verdict."""
         self.seek(len(self.moments) - 1)
-        for _ in range(MAX_STEPS):
-            if not self.step.verdict and self.step.reason != NO_MAJORITY:
-                self.next()
+
+    def inside(self) -> ProgramRun:
+        """What etcd's members do in the current step."""
+        return self.moments[0].narration.inside(self.step)
 
     def beats_with_code(self) -> list[Beat]:
         """For a page without `e`: each step with its first call, and again with the store's."""
-        past: tuple[UseMoment, ...] = ()
+        steps = []
         for moment in self.moments:
-            steps = [moment.step]
-            for call in [call for call in moment.step.calls[1:] if call.member == "etcd"][:1]:
+            step = moment.step
+            steps.append(step)
+            for call in [call for call in step.calls[1:] if call.member == "etcd"][:1]:
                 reason = f"etcd's store serves the request in {call.function}()."
-                steps.append(replace(moment.step, reason=reason, calls=(call,)))
-            for step in steps:
-                beat = replace(_beat(step, past), code=step.calls[0] if step.calls else None)
-                past += (moment._replace(beat=beat),)
-        return [moment.beat for moment in past]
+                steps.append(replace(step, reason=reason, calls=(call,)))
+        pairs = zip(steps, _beats(steps), strict=True)
+        return [replace(beat, code=step.calls[0] if step.calls else None) for step, beat in pairs]
 
     def inject(self, fault: UseFault) -> None:
-        """Cause a fault after the current step, in place of the steps ahead."""
+        """Cause a fault after the current step, in place of the user's faults ahead."""
         if fault not in self.step.faults:
             raise UserError(f"It is not possible to {fault.verb} {fault.target} at this step.")
-        if self._number < len(self.moments) - 1:
-            self._thread = None
-        self._extend(self.moments[: self._number + 1], fault)
+        number = self._number
+        earlier = (one.step.cause for one in self.moments[: number + 1] if one.fault)
+        new = self.step.anchor._replace(verb=fault.verb, target=fault.target, is_users=True)
+        self._play(self.system, (*filter(None, earlier), new))
+        self.seek(number + 1)
 
-    def next(self) -> StageView:
-        """Go to the next step, unless this is the verdict."""
-        if self._number < len(self.moments) - 1 or self.step.verdict:
-            return self.seek(self._number + 1)
-        self._extend(self.moments, None)
-        return self.view()
-
-    def _extend(self, past: tuple[UseMoment, ...], fault: UseFault | None) -> None:
-        thread, self._thread = self._thread, None  # after an error, nobody knows where it is
-        if thread is None:
-            thread = _PerformanceThread(self)
-            for moment in past:
-                thread.advance(moment.fault)
-        step = thread.advance(fault)
-        self._thread = thread
-        self.moments = (*past, UseMoment(fault, step, _beat(step, past), self.is_naive))
-        self._beats = tuple(moment.beat for moment in self.moments)
-        self.seek(len(past))
+    def _play(self, system: System, own: Plan) -> None:
+        narration = Narration(system, (*own, *self._plan), self.sources, self.seed, self.use)
+        narration.play()
+        moments = []
+        for step, beat in zip(narration.steps, _beats(narration.steps), strict=True):
+            cause = step.cause
+            fault = UseFault(cause.verb, cause.target) if cause and cause.is_users else None
+            moments.append(UseMoment(fault, step, beat, narration))
+        self.return_to(Bookmark(0, tuple(moments)))
 
     def seek(self, number: int) -> StageView:
         """Go to a step, and to its first call."""
         self.call = 0
         return super().seek(number)
-
-    def view(self) -> StageView:
-        """Only the verdict ends the run."""
-        title = f"{self.use}, the naive version" if self.is_naive else self.use
-        return replace(super().view(), title=title, at_end=bool(self.step.verdict))
 
     def code(self, beat: Beat) -> CodeView:
         """The selected call of the current step."""
@@ -149,60 +139,49 @@ class UseRun(Film):
 
     def return_to(self, bookmark: Bookmark) -> None:
         """Go to a place, with the steps that were ahead of it."""
-        if bookmark.moments[-1] is not self.moments[-1]:
-            self._thread = None
         self.moments = bookmark.moments
-        self.is_naive = self.moments[0].is_naive
         self._beats = tuple(moment.beat for moment in self.moments)
         self.seek(bookmark.number)
 
 
-def _beat(step: UseStep, past: tuple[UseMoment, ...]) -> Beat:
-    # A beat needs a frame even below a board, but a use shows no members.
+class UseRun(SystemRun):
+    """One of the seven uses, under the fault that it must survive."""
+
+    def __init__(
+        self, use: str, folder: Path | None = None, seed: int = 1, *, naive: bool = False
+    ) -> None:
+        system = read_use_file(use, naive=naive)
+        self.use = use
+        self._places: dict[bool, Bookmark] = {}
+        """Where `switch` has left the naive version (True) and the correct one."""
+        super().__init__(system, DEMOS[use].plan(DEMOS[use].default_fault), folder, seed)
+
+    @property
+    def is_naive(self) -> bool:
+        """Which version it shows."""
+        return self.moments[0].narration.is_naive
+
+    def switch(self) -> None:
+        """Go to the other version, at the place where it was left."""
+        self._places[self.is_naive] = self.bookmark()
+        if place := self._places.get(not self.is_naive):
+            self.return_to(place)
+        else:
+            self._play(read_use_file(self.use, naive=not self.is_naive), ())
+
+    def view(self) -> StageView:
+        """The title names the version."""
+        title = f"{self.use}, the naive version" if self.is_naive else self.use
+        return replace(super().view(), title=title)
+
+
+def _beats(steps: list[UseStep]) -> list[Beat]:
+    # A beat needs a frame even below a board, but a timeline shows no members.
     animation = Animation(["etcd"])
-    animation.beats += (moment.beat for moment in past)
     frame = animation.frame([animation.member("etcd", "leader", 1, "", Log(), 0)])
-    animation.add("response", step.caption, frame, why=step.reason, label="", focus="")
-    beat = replace(animation.beats[-1], aside=step.reason)
-    return with_boards(beat, past[-1].step.board if past else step.board, step.board)
-
-
-class _AbandonedError(Exception):
-    """Nobody will ask for another step."""
-
-
-class _PerformanceThread:
-    """The caller's side of the thread, which ends when this object is freed."""
-
-    def __init__(self, run: UseRun) -> None:
-        orders: SimpleQueue[UseFault | _AbandonedError | None] = SimpleQueue()
-        steps: SimpleQueue[UseStep | BaseException] = SimpleQueue()
-        self._orders, self._steps = orders, steps
-        use, sources, seed, naive = run.use, run.sources, run.seed, run.is_naive
-
-        def play() -> None:
-            def show(step: UseStep) -> UseFault | None:
-                steps.put(step)
-                order = orders.get()
-                if isinstance(order, _AbandonedError):
-                    performance.program.end(order)
-                    return None
-                return order
-
-            orders.get()
-            try:
-                performance = Performance(use, sources, seed, show, naive=naive)
-                performance.play()
-            except BaseException as error:  # the caller's thread raises it again
-                steps.put(error)
-
-        weakref.finalize(self, orders.put, _AbandonedError()).atexit = False
-        Thread(target=play, name="use", daemon=True).start()
-
-    def advance(self, fault: UseFault | None) -> UseStep:
-        """Cause a fault, or let the programs run up to their next step."""
-        self._orders.put(fault)
-        step = self._steps.get()
-        if isinstance(step, BaseException):
-            raise step
-        return step
+    beats = []
+    for previous, step in zip([steps[0], *steps], steps, strict=False):
+        animation.add("response", step.caption, frame, why=step.reason, label="", focus="")
+        beat = replace(animation.beats[-1], aside=step.reason)
+        beats.append(with_boards(beat, previous.board, step.board))
+    return beats

@@ -1,6 +1,6 @@
 """A use in a file: its settings, and for each step the user's fault. Opening it repeats them.
 
-learnetcd tiny run of a use 1
+learnetcd tiny run of a use 2
 {"use": "lock", "naive": false, "seed": 1, "steps": [null, ["kill", "Alice"]], "end": "..."}
 """
 
@@ -8,13 +8,15 @@ import json
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.frontends.uses.performance import UseFault
 from learnetcd.tiny_stepper.frontends.uses.run import UseRun
+from learnetcd.tiny_stepper.frontends.uses.steps import UseFault
 from learnetcd.util.input_limits import parse_nested
 from learnetcd.util.run_files import USE_HEADER
 from learnetcd.util.text import read_text
 
-VERSION = "1"
+VERSION = "2"
+READABLE = ("1", VERSION)
+"""Version 1 divided a use into other steps, so its faults come at about the same time."""
 
 
 def write_use(run: UseRun, path: Path) -> None:
@@ -32,7 +34,8 @@ def write_use(run: UseRun, path: Path) -> None:
 def read_use(path: Path, folder: Path | None) -> tuple[UseRun, str]:
     """Play a saved use. Return it with a warning if it goes differently, or else with ""."""
     header, _, text = read_text(path, "saved run").partition("\n")
-    if header.removeprefix(USE_HEADER).strip() != VERSION:
+    version = header.removeprefix(USE_HEADER).strip()
+    if version not in READABLE:
         raise UserError(f"{path} has a newer format than version {VERSION}. Upgrade learnetcd.")
     try:
         saved = parse_nested(json.loads, text, path)
@@ -44,10 +47,24 @@ def read_use(path: Path, folder: Path | None) -> tuple[UseRun, str]:
     for fault in faults:
         if fault is None:
             run.next()
-        elif fault in run.step.faults:
+        elif _approach(run, fault):
             run.inject(fault)
         else:
             return run, "The saved run stops here, because its next fault is impossible."
-    if run.step.caption != end:
+    is_same = run.step.caption == end or version != VERSION
+    if version != VERSION and str(end).startswith("The guarantee"):  # only its verdict compares
+        run.finish()
+        is_same = run.step.caption.startswith(str(end).partition(".")[0])
+    if not is_same:
         return run, "This run was saved with other code. It has your faults, but ends differently."
     return run, ""
+
+
+def _approach(run: UseRun, fault: UseFault) -> bool:
+    """Go to the nearest step at which a fault is possible, but not back past an earlier one."""
+    now = run.view().number
+    first = max((at for at, moment in enumerate(run.moments) if moment.fault), default=0)
+    steps = [at for at in range(first, len(run.moments)) if fault in run.moments[at].step.faults]
+    if steps:
+        run.seek(min(steps, key=lambda at: abs(at - now)))
+    return bool(steps)

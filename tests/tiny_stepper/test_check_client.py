@@ -1,0 +1,153 @@
+"""`learnetcd check client`: the search, its story, and its messages for mistakes."""
+
+import re
+from textwrap import indent
+
+import pytest
+import trio
+
+from learnetcd import UserError, check_client, cli
+from learnetcd.recipes.demo.demos import DEMOS, read_use_file
+from learnetcd.recipes.system.definition import System, read_system
+from learnetcd.recipes.system.history import Fault
+from learnetcd.tiny_stepper.frontends.uses.search import FaultSearch
+from tests.support.paths import ROOT
+from tests.tiny_stepper.reported_client_bugs import BUGS
+
+CRON = (ROOT / "examples/cron.py").read_text()
+ASSERTION = CRON.splitlines()[-1].strip()
+
+
+def edited(folder, old, new):
+    assert old in CRON
+    path = folder / "cron.py"
+    path.write_text(CRON.replace(old, new))
+    return path
+
+
+def finished(search, **options):
+    for _ in search.run(**options):
+        pass
+    return search.result
+
+
+def test_the_command_tells_the_story_of_the_duplicate_invoice(capsys):
+    assert cli.main(["check", "client", str(ROOT / "examples/cron.py")]) == 1
+    story = capsys.readouterr().out
+    assert story.startswith("BROKEN: no invoice is sent twice.\n1 fault is enough")
+    steps = ["Ann calls Mailer.send(1)", "Ann is paused", "runs out", "Bob calls Mailer.send(1)"]
+    assert sorted(steps, key=story.index) == steps
+
+
+def test_an_idempotent_mailer_fixes_it(tmp_path):
+    path = edited(tmp_path, "self.sent.append(day)", "self.sent = [*{*self.sent, day}]")
+    assert str(check_client(path, runs=6)).startswith("KEPT in 6 runs")
+
+
+def test_a_failure_is_shrunk_to_the_faults_that_it_needs():
+    needed = Fault("kill", "Ann", "Ann calls Mailer.send(2)")
+    needless = Fault("pause", "Bob", "The programs start", lasts_s=0.5)
+    search = FaultSearch(read_system(ROOT / "examples/cron.py"))
+    assert finished(search, suspect=(needless, needed)).plan == (needed,)
+
+
+def test_a_notebooks_globals_are_a_system_and_a_bug_that_needs_a_fault_is_found():
+    class Screen:
+        async def show(self, text): ...
+
+    async def work(etcd, screen, name):
+        await etcd.put("x", "1", lease=await etcd.grant(2))
+        await screen.show((await etcd.get("x")).value.upper())
+
+    async def final_guarantee(etcd, screen):
+        assert not await etcd.get("y")
+
+    names = {"PROGRAMS": {"Ann": work}, "OUTSIDE": Screen, "final_guarantee": final_guarantee}
+    report = check_client(names)
+    assert not report.held
+    assert "AttributeError" in str(report)
+    assert "<iframe" in report._repr_mimebundle_()["text/html"]
+
+
+def test_a_killed_program_runs_no_cleanup_and_a_paused_one_no_task():
+    class Log:
+        def __init__(self):
+            self.times = []
+
+        async def add(self):
+            self.times.append(trio.current_time())
+
+    async def work(etcd, log, name):
+        try:
+            await log.add()
+            await trio.sleep(1)
+        finally:
+            with trio.CancelScope(shield=True):
+                await log.add()
+
+    async def final_guarantee(etcd, log):
+        assert len(log.times) == 2, f"{len(log.times)} calls"
+
+    names = {"PROGRAMS": {"Ann": work}, "OUTSIDE": Log, "final_guarantee": final_guarantee}
+    assert check_client(names | {"FAULTS": ["pause"]}, runs=4).held
+    assert "is killed" in str(check_client(names | {"FAULTS": ["kill"]}))
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "message"),
+    [
+        ("await trio.sleep(1)", "__import__('math').sqrt(-1)", r"line 32: ValueError"),
+        ("import trio\n", "import time as trio\n", r"line 32: this blocks every program"),
+        ("await trio.sleep(1)", "while True: pass", r"line 32: this loop never waits"),
+        ("await trio.sleep(1)", "while True: await trio.sleep(0)", r"this loop never waits"),
+        ("await mailer.send", "mailer.send", r"line 30: nothing happens without `await`"),
+        ("async def send", "def send", r"line 30: .* `send` is not one"),
+        (ASSERTION, "return len(mailer.sent) < 4", r"line 39: `guarantee` can never fail"),
+        (ASSERTION, "if not mailer:\n        assert mailer", r"line 42: .* no run reached"),
+        ("day > 3", "day > 0", r"no program called Mailer"),
+        ("PROGRAMS =", "programs =", r"must define PROGRAMS"),
+        (", name: str)", ")", r"`async def cron\(etcd, outside, name\)`"),
+        ('"Bob"', '"S1"', r"reserved"),
+        ("OUTSIDE = Mailer", "OUTSIDE = Mailer(", r"line 36: '\(' was never closed"),
+    ],
+)
+def test_a_mistake_is_named(tmp_path, old, new, message):
+    with pytest.raises(UserError, match=message):
+        check_client(edited(tmp_path, old, new), runs=2)
+
+
+@pytest.mark.parametrize("use", DEMOS)
+def test_the_search_breaks_each_naive_use(use):
+    result = finished(FaultSearch(read_use_file(use, naive=True), runs=30))
+    assert result.verdict.held is False
+    assert len(result.plan) <= 1
+
+
+@pytest.mark.parametrize("use", DEMOS)
+def test_a_long_search_breaks_no_recipe(use):
+    result = finished(FaultSearch(read_use_file(use, naive=False), runs=150))
+    assert result.verdict.held, result.plan
+
+
+@pytest.mark.parametrize("bug", BUGS)
+def test_the_search_finds_a_reported_bug_whose_fix_survives_the_same_faults(bug):
+    result = finished(FaultSearch(System("bug", lambda: bug(fixed=False), {})))
+    assert (result.verdict.held, bool(result.plan)) == (False, True)
+    fixed = FaultSearch(System("fix", lambda: bug(fixed=True), {}), runs=2)
+    assert finished(fixed, suspect=result.plan).verdict.held
+
+
+def test_the_manuals_story_and_its_two_fixes_are_true(tmp_path):
+    manual = (ROOT / "docs/your-client.md").read_text()
+    program, story, send, final, _ = re.findall(
+        r"```(?:py|console)\w*\n(.*?)```", manual, re.DOTALL
+    )
+    path = tmp_path / "cron.py"
+    path.write_text(program)
+    assert str(check_client(path)).startswith(story.partition("\n")[2].strip())
+    program = re.sub(r"    async def send.*\n.*\n", send, program) + final
+    path.write_text(program)
+    assert "every invoice is sent" in str(check_client(path)).partition("BROKEN")[2]
+    election = re.search(r"    async with leading.*sleep\(1\)\n", program, re.DOTALL)[0]
+    path.write_text(program.replace(election, "    while True:\n" + indent(election, "    ")))
+    assert check_client(path, runs=40).held
