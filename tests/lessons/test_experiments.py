@@ -134,10 +134,10 @@ def test_only_a_side_with_a_majority_can_write(results):
 
 def test_the_same_timeout_hides_a_kept_write_and_a_lost_one(results):
     run = results(5)
-    timeout, outcome, *_ = run.printed(0).splitlines()
+    *_, timeout, outcome = run.printed(0).splitlines()
     assert "timed out" in timeout
     assert outcome == "The new leader has {'x': '1'}"
-    assert run.tried("earlier_cut").text.splitlines() == [timeout, "The new leader has {}"]
+    assert run.tried("earlier_cut").text.splitlines()[-2:] == [timeout, "The new leader has {}"]
 
 
 def test_a_little_randomness_ends_split_votes_and_more_ends_them_sooner(results):
