@@ -103,9 +103,7 @@ def _check_reply_call(
     _module: ModuleType, raft: Instance, method: BoundMethod, peer: str, reply: Instance
 ) -> str:
     old_next, old_match = raft.next_index[peer], raft.match_index[peer]
-    situation = (
-        f"{_describe_leader(raft, peer)} {peer}'s match index is {old_match}. It sends {reply}."
-    )
+    situation = f"{_describe_leader(raft, peer)} {peer}, at match index {old_match}, sends {reply}."
     sent = _call(raft, peer, method, peer, reply)
     check = _check_success if reply.success else _check_rejection
     if mistake := check(raft, peer, reply.index, old_next, old_match):

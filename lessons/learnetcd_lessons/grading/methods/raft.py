@@ -14,6 +14,7 @@ from learnetcd.checks.raft_lab.stages.lab_test import LabTest
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.checks.fault_seeds import personal_seeds
+from learnetcd_lessons.checks.leader_calls import LEADER_CALL_CHECKS
 from learnetcd_lessons.grading.edited_raft import TESTS, with_walk_names
 from learnetcd_lessons.grading.methods.arguments import find_wrong_argument
 from learnetcd_lessons.grading.methods.examples import follower_example
@@ -51,7 +52,9 @@ def find_mistake(exercise: Method, path: Path) -> Mistake | None:
             has_snapshots = failure.test in STAGES["snapshots"] and not is_compaction
             if has_snapshots and wrong_call:
                 return wrong_call
-            program, failure = _without_no_op(program, tests) or (program, failure)
+            # A follower that falls behind is as clear with the no-op, and slow to find again.
+            if failure.error.title != PROGRESS or exercise.function not in LEADER_CALL_CHECKS:
+                program, failure = _without_no_op(program, tests) or (program, failure)
         failure = with_walk_names(program, _with_writes_in_order(failure))
     # A stall shows up far from its cause, often in one of our methods.
     if wrong_call and (failure.error.title == PROGRESS or is_compaction):
