@@ -1,6 +1,6 @@
 """The scenes of chapter 5 about a client that retries."""
 
-from learnetcd.tiny.v3.api import Compare, Put, Txn
+from learnetcd.tiny.v3.api import Compare, Operation, Put, Txn
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client
@@ -73,7 +73,7 @@ def serial_numbers(driver: Driver) -> Script:
     )
 
 
-def _balances(ann: int, ben: int) -> list[Put]:
+def _balances(ann: int, ben: int) -> list[Operation]:
     return [Put("ann", str(ann)), Put("ben", str(ben))]
 
 
