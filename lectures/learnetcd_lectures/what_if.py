@@ -67,8 +67,8 @@ class WhatIf:
     def _draw(self, film: FilmPart, run: TinyRun) -> FilmPart:
         beat = with_evidence(RoundBeats(run, self.picture).view().beat)
         written = latest_caption(run.moments)
-        if written and "stores" in written.hides:  # a detour keeps the scene's layout
-            beat = without(beat, ("stores",))
+        if written:  # a detour keeps the scene's layout, but its writes need the logs
+            beat = without(beat, [part for part in written.hides if part != "logs"])
         return replace(film, beats=(beat,), picture=self.picture)
 
     @property
