@@ -50,8 +50,9 @@ def _rows(progress: Progress) -> dict[Method, tuple[str, str]]:
         is_open = not progress.is_done_or_skipped(chapter.id_of(exercise))
         if is_open and exercise.qualified_name not in own:
             ahead.setdefault(exercise.qualified_name, chapter.number)
+    names = [each.qualified_name for each in method_exercises()]  # in the order of the course
     rows = {}
-    for method in finals.values():
+    for method in sorted(finals.values(), key=lambda each: names.index(each.qualified_name)):
         name = method.qualified_name
         if name in own:
             rows[method] = f"{OWN} {method.function}", ""
