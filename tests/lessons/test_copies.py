@@ -243,3 +243,8 @@ def test_an_old_copy_that_should_serve_v3_says_how_to_upgrade_it(release, tmp_pa
     assert result.returncode == 1
     [line] = result.stderr.splitlines()
     assert "learnetcd lesson start ." in line
+
+
+def test_an_earlier_releases_method_is_not_taken_for_the_learners(tmp_path):
+    statuses = my_etcd.statuses(unpack("0.20", tmp_path) / "my_etcd")
+    assert sum(status in my_etcd.OWN_STATUSES for status in statuses.values()) == 11

@@ -71,7 +71,7 @@ class Route:
     @property
     def spans(self) -> str:
         """Its chapters' numbers: `1 to 12 and 15`."""
-        spans = []
+        spans: list[str] = []
         for run in consecutive_runs(self.numbers):
             spans += [f"{run[0]} to {run[-1]}"] if len(run) > 2 else map(str, run)
         return join_with_and(spans)

@@ -34,8 +34,8 @@ def draw_map(progress: Progress) -> str:
         *_box("v3 keys, for kubectl", parts["v3"], RIGHT),
     ]
     lines = []
-    for row, (raft, loop, keys) in enumerate(zip_longest(left, middle, right, fillvalue="")):
-        to_raft, to_keys = ARROWS.get(row, ("", ""))
+    for number, (raft, loop, keys) in enumerate(zip_longest(left, middle, right, fillvalue="")):
+        to_raft, to_keys = ARROWS.get(number, ("", ""))
         lines.append(f"{raft:{LEFT}}{to_raft:3}{loop:{MIDDLE}}{to_keys:3}{keys}".rstrip())
     return "\n".join([*lines, KEY])
 
