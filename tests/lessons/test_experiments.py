@@ -187,7 +187,7 @@ def test_a_write_needs_the_disks_of_the_leader_and_a_follower(results):
 
 
 def test_an_outage_loses_a_write_only_while_it_is_pending(results):
-    outcomes = re.findall(r"(\w+), and an outage (\w+) x", results(6).printed(2))
+    outcomes = re.findall(r"(\w+), and an outage (\w+) x", results(6).printed(3))
     assert set(outcomes) == {("pending", "LOSES"), ("pending", "keeps"), ("ok", "keeps")}
 
 
