@@ -6,5 +6,5 @@ Each folder imports only those above it:
     code_view/   chooses the calls that Code shows
     events/      what a hook receives
     beats/       takes the steps of one command, and records their pictures
-    inside/      the picture of a request within one member
+    inside/      the pictures of one member: a request within it, and its memory and disk
 """

@@ -8,10 +8,10 @@ from dataclasses import replace
 
 from learnetcd.tiny_stepper.narration.beats.data import with_data
 from learnetcd.tiny_stepper.narration.beats.frames import client_of
-from learnetcd.tiny_stepper.narration.beats.memory import with_memory
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
 from learnetcd.tiny_stepper.narration.beats.requests import with_requests
 from learnetcd.tiny_stepper.narration.inside import with_inside
+from learnetcd.tiny_stepper.narration.inside.memory import with_memory
 from learnetcd.tiny_stepper.runs.long_beats import shown_round, with_caption
 from learnetcd.tiny_stepper.runs.request_rounds import ends_request, request_so_far
 from learnetcd.tiny_stepper.runs.rounds import Round
