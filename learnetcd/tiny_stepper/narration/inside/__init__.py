@@ -2,7 +2,7 @@
 
 Modules, in reading order: `route` (the way that a request has taken), `recovery` (the same for a
 restart or a snapshot), `parts` (what the member and its peers hold), `board` (all together, for one
-beat), `terms` (what its boxes mean), `memory` (the picture Memory, which shares `recovery`).
+beat), `terms` (what its boxes mean), `memory` (the picture Memory).
 """
 
 from learnetcd.tiny_stepper.narration.inside.board import with_inside
