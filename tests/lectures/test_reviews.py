@@ -10,7 +10,15 @@ from learnetcd_lectures.catalogue import lecture_text
 from learnetcd_lectures.chapter_lecture import scene_lecture_text
 from learnetcd_lectures.command import create_lecture_file
 from learnetcd_lectures.lecture import InvalidLectureError, parse
-from learnetcd_lectures.parts import ActionPart, AnswerPart, Card, Part, QuestionPart, ScenePart
+from learnetcd_lectures.parts import (
+    ActionPart,
+    AnswerPart,
+    Card,
+    FilmPart,
+    Part,
+    QuestionPart,
+    ScenePart,
+)
 from learnetcd_lectures.rehearsal import rehearse
 from learnetcd_lessons.checks.beliefs import BELIEFS
 from learnetcd_lessons.content.chapter import Chapter, chapters
@@ -26,7 +34,7 @@ def test_a_chapters_lecture_has_scenes_quizzes_and_plain_cards(chapter: Chapter)
     rehearsed = rehearsed_lecture(str(chapter.number))
     parts = rehearsed.parts
     assert rehearsed.figure_warnings == ()
-    assert any(isinstance(part, ScenePart) for part in parts)
+    assert any(isinstance(part, ScenePart | FilmPart) for part in parts)
     assert any(isinstance(part, QuestionPart) for part in parts)
     assert len(set(images(parts))) == len(images(parts))
     for part in parts:
@@ -35,7 +43,7 @@ def test_a_chapters_lecture_has_scenes_quizzes_and_plain_cards(chapter: Chapter)
 
 
 def test_a_scene_that_only_the_summary_names_is_shown():
-    assert "scene: log-backtracking" in lecture_text("7").text.splitlines()
+    assert "scenario: log-backtracking" in lecture_text("7").text.splitlines()
 
 
 @pytest.mark.parametrize(
@@ -88,6 +96,12 @@ def test_a_saved_draft_has_its_own_figures_and_replaces_no_edited_one(tmp_path: 
     saved = rehearse(parse("mine", text), tmp_path)
     assert images(saved.parts) == images(rehearsed_lecture("23").parts)
     assert edited.read_text() == "mine"
+
+
+def test_a_predicted_quiz_is_answered_after_the_captions_of_a_tiny_scene():
+    text = "title: A\nscenario: split\nquiz: 3 split predict\nshow: next\nshow: next\ncard: B"
+    parts = rehearse(parse("mine", text)).parts
+    assert list(map(type, parts)) == [FilmPart, QuestionPart, FilmPart, FilmPart, AnswerPart, Card]
 
 
 def test_a_predicted_quiz_is_answered_after_the_steps_of_its_scene():

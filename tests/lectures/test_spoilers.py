@@ -104,7 +104,7 @@ def test_a_spoiler_is_withheld_until_the_vote_closes(
 
 
 def test_a_quiz_hides_the_run_that_has_just_demonstrated_its_answer():
-    lecture = start_presentation("9")
+    lecture = start_presentation("14")
     quiz = next(part for part in lecture.parts if isinstance(part, QuestionPart))
     lecture.go_to(lecture.parts.index(quiz))
     screen = terminal_after(lecture, size=(120, 40))
