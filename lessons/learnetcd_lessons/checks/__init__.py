@@ -4,5 +4,5 @@ Modules, in reading order: `beliefs`, `exercise`, `run`, `typed_commands`, `goal
 `verdict`, `shell_text`, `server_commands`, `server_state`,
 `servers`, `etcd_client`, `connection`, `clients_v2`, `client_programs`, `clients`,
 `kubernetes`, `fault_seeds`, `own_member`, `own_server`, `configurations`, `cluster_formation`,
-`breakpoints`, `lab`, `store_lab`, `raft_calls`, `leader_calls`.
+`breakpoints`, `lab`, `store_lab`, `raft_calls`, `candidate_calls`, `leader_calls`.
 """
