@@ -12,7 +12,7 @@ from learnetcd.recipes.system.definition import System, read_system
 from learnetcd.recipes.system.history import Fault
 from learnetcd.tiny_stepper.frontends.uses.search import FaultSearch
 from tests.support.paths import ROOT
-from tests.tiny_stepper.reported_client_bugs import BUGS
+from tests.tiny_stepper.reported_client_bugs import BUGS, GIVEN_FAULTS
 
 CRON = (ROOT / "examples/cron.py").read_text()
 ASSERTION = CRON.splitlines()[-1].strip()
@@ -35,7 +35,7 @@ def test_the_command_tells_the_story_of_the_duplicate_invoice(capsys):
     assert cli.main(["check", "client", str(ROOT / "examples/cron.py")]) == 1
     story = capsys.readouterr().out
     assert story.startswith("BROKEN: no invoice is sent twice.\n1 fault is enough")
-    steps = ["Ann calls Mailer.send(1)", "Ann is paused", "runs out", "Bob calls Mailer.send(1)"]
+    steps = ["Ann calls Mailer.send(1)", "Ann is killed", "runs out", "Bob calls Mailer.send(1)"]
     assert sorted(steps, key=story.index) == steps
 
 
@@ -131,7 +131,8 @@ def test_a_long_search_breaks_no_recipe(use):
 
 @pytest.mark.parametrize("bug", BUGS)
 def test_the_search_finds_a_reported_bug_whose_fix_survives_the_same_faults(bug):
-    result = finished(FaultSearch(System("bug", lambda: bug(fixed=False), {})))
+    search = FaultSearch(System("bug", lambda: bug(fixed=False), {}))
+    result = finished(search, suspect=GIVEN_FAULTS.get(bug, ()))
     assert (result.verdict.held, bool(result.plan)) == (False, True)
     fixed = FaultSearch(System("fix", lambda: bug(fixed=True), {}), runs=2)
     assert finished(fixed, suspect=result.plan).verdict.held
@@ -151,3 +152,18 @@ def test_the_manuals_story_and_its_two_fixes_are_true(tmp_path):
     election = re.search(r"    async with leading.*sleep\(1\)\n", program, re.DOTALL)[0]
     path.write_text(program.replace(election, "    while True:\n" + indent(election, "    ")))
     assert check_client(path, runs=40).held
+
+
+def test_the_lock_of_chapter_15_has_two_bugs_which_its_solution_fixes(tmp_path):
+    chapter = ROOT / "lessons/learnetcd_lessons/chapters/leases_locks_and_fencing_tokens/lesson.md"
+    section = chapter.read_text().partition("## Your own lock")[2]
+    code = re.search(r"python\n(.*?)lesson.check_client", section, re.DOTALL)[1]
+    path = tmp_path / "mine.py"
+    path.write_text(code)
+    assert "gets its turn" in str(check_client(path)).splitlines()[0]
+    code = code.replace('put("lock", name)', 'put("lock", name, lease=await etcd.grant(2))')
+    path.write_text(code)
+    assert str(check_client(path)).startswith("BROKEN: nobody overwrites")
+    fence = re.search(r"only if `(.*?)`", section.partition("{fold}")[2])[1]
+    path.write_text(code.replace("self.tokens.append", f"if {fence}: self.tokens.append"))
+    assert check_client(path).held

@@ -109,7 +109,7 @@ def _check_function(
 ) -> None:
     head = f"{'async ' if is_async else ''}def {getattr(function, '__name__', 'work')}"
     error = UserError(f"Expected {title} to begin with `{head}({', '.join(names)})`.")
-    if not callable(function) or iscoroutinefunction(function) != is_async:
+    if iscoroutinefunction(function) != is_async:
         raise error
     try:
         signature(function).bind(*names)

@@ -59,7 +59,10 @@ class Process:
 
     def _frames(self) -> Iterator[FrameType]:
         if current_process.get() is self:
-            yield from (frame for frame, _ in walk_stack(None))
+            for frame, _ in walk_stack(None):
+                yield frame
+                if frame is trio.lowlevel.current_task().coro.cr_frame:  # trio's caller follows
+                    break
         if self.task:
             yield from reversed([frame for frame, _ in self.task.iter_await_frames()])
 

@@ -31,6 +31,7 @@ from learnetcd.recipes.system.process import Connection, Process, ProcessOutput,
 from learnetcd.util.blame import EndlessLoop, error_text
 from learnetcd.util.text import printable
 
+STAGGER_S = 0.001
 RESTART_S = 0.5
 MAX_VALUE_LENGTH = 50
 MAX_EVENTS = 2000
@@ -108,7 +109,8 @@ class Runner:
             self._outside = self._names["OUTSIDE"]()
         except Exception as error:  # a user's code may raise anything
             raise mistake_for(error, self.system.texts) from None
-        with current_runner.set(self), redirect_stdout(ProcessOutput(self._note_print)):
+        output: Any = ProcessOutput(self._note_print)
+        with current_runner.set(self), redirect_stdout(output):
             async with trio.open_nursery() as self._nursery:
                 try:
                     await self._play()
@@ -161,6 +163,8 @@ class Runner:
         name = process.name
         process.task = trio.lowlevel.current_task()
         outside = _Outside(self._outside, partial(self._call, process))
+        # Simultaneous requests would be served in an order that depends on the cluster.
+        await trio.sleep(STAGGER_S * self.system.programs.index(name))
         while not self.is_over:
             try:
                 await self._names["PROGRAMS"][name](process.connection.client, outside, name)
@@ -372,7 +376,7 @@ class Runner:
 
     def _summary(self) -> str:
         """The outside's own words, if it has a `__str__`."""
-        if type(self._outside).__str__ is object.__str__:
+        if str(self._outside) == object.__repr__(self._outside):
             return "No assertion has failed"
         return printable(str(self._outside))
 

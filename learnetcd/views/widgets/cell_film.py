@@ -45,8 +45,9 @@ def film_so_far(run: Beats) -> CellFilm:
     return film
 
 
-def film_html(text: str, film: CellFilm) -> str:
-    """Some text, above a frame with the player."""
+def film_html(text: str, film: CellFilm, *, is_transcript: bool = False) -> str:
+    """Some text, and a frame with the player. A transcript would push its buttons out of sight."""
     page = html.escape(render_page(film.script, light=False))
     frame = f'<iframe style="{FRAME_STYLE}" srcdoc="{page}"></iframe>'
-    return f"<pre {VERBATIM}>{html.escape(text)}</pre>{frame}"
+    words = f"<pre {VERBATIM}>{html.escape(text)}</pre>"
+    return frame + words if is_transcript else words + frame

@@ -27,6 +27,8 @@ class CellOutput:
     """A web page to embed below the text."""
     film: CellFilm | None = field(default=None, kw_only=True)
     """A player of what the text tells. The site and the book show it too."""
+    is_transcript: bool = field(default=False, kw_only=True)
+    """Whether the text only repeats the film's captions."""
     hints: tuple[str, ...] = field(default=(), kw_only=True)
     """They are offered below the text, folded."""
 
@@ -37,7 +39,8 @@ class CellOutput:
     def _repr_mimebundle_(self, **_: object) -> dict[str, str]:
         """Return the text and the picture as HTML, for a notebook."""
         if self.film:
-            return {"text/html": film_html(self.text, self.film), "text/plain": repr(self)}
+            markup = film_html(self.text, self.film, is_transcript=self.is_transcript)
+            return {"text/html": markup, "text/plain": repr(self)}
         markup = f"<p {VERBATIM}>{feedback_html(self.text)}</p>{hints_html(self.hints)}"
         if self.figure:
             markup += self.figure.svg

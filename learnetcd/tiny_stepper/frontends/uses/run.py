@@ -59,15 +59,10 @@ class SystemRun(Film):
 
     @staticmethod
     def found_by(search: FaultSearch, otherwise: Plan = ()) -> SystemRun:
-        """A search's failure, on three members if it goes the same way there."""
-        system, result = search.system, search.result
-        if not search.found_in:
-            return SystemRun(system, otherwise, search.folder, search.seed)
-        run = SystemRun(system, result.plan, search.folder, search.seed)
-        verdict = run.moments[-1].step.verdict
-        if verdict and verdict.held is False:
-            return run
-        return SystemRun(system, result.plan, search.folder, search.seed, result.size)
+        """The run in which a search has found a failure, or else one with other faults."""
+        result = search.result
+        plan, size = (result.plan, result.size) if search.found_in else (otherwise, 3)
+        return SystemRun(search.system, plan, search.folder, search.seed, size)
 
     @property
     def system(self) -> System:

@@ -92,7 +92,7 @@ class FaultSearch:
                 parents.append(attempt)
         if attempt.verdict.held is False:
             self.found_in = self.runs
-            self.result = self._shrink(attempt)
+            self.result = self._on_three_members(self._shrink(attempt))
         else:
             self._check_guarantees_ran()
 
@@ -197,7 +197,11 @@ class FaultSearch:
                 )
         if not options:
             return plan
-        weights = [2**-cost for cost, _ in options.values()]
+        # A program that has just suffered a fault is in the least usual state.
+        victim = last.target if last else ""
+        weights = [
+            2**-cost * (4 if one[0].target == victim else 1) for cost, one in options.values()
+        ]
         ((_, addition),) = self._random.choices(list(options.values()), weights)
         return (*plan, *addition)
 
@@ -207,6 +211,16 @@ class FaultSearch:
             if simpler.verdict.held is False:
                 return self._shrink(simpler)
         return attempt
+
+    def _on_three_members(self, attempt: Attempt) -> Attempt:
+        """That is the better run to show, if it fails too."""
+        if attempt.size == 3:
+            return attempt
+        simulation = Simulation(self.system, attempt.plan, self._sources[3], self.seed)
+        verdict = simulation.play()
+        if (verdict.held, verdict.place) != (False, attempt.verdict.place):
+            return attempt
+        return Attempt(attempt.plan, 3, simulation.runner.events, verdict)
 
     def _check_guarantees_ran(self) -> None:
         system = self.system

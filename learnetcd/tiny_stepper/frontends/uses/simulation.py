@@ -24,7 +24,7 @@ from learnetcd.hooks.programs.transport import check_name
 from learnetcd.recipes.system.definition import System
 from learnetcd.recipes.system.history import LEADER, Event, Fault, Place, Verb, Verdict
 from learnetcd.recipes.system.process import current_process
-from learnetcd.recipes.system.runner import CHECKER, Runner
+from learnetcd.recipes.system.runner import CHECKER, STAGGER_S, Runner
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import Keyspace
 from learnetcd.tiny_stepper.frontends.api.cluster import TinyCluster
@@ -244,6 +244,7 @@ class _Connection:
         self.simulation = simulation
         self.client = simulation.client(name, member, latency_ms=0)
         self.client._transport.new_call = partial(_Call, self)  # type: ignore[method-assign]
+        self.number = list(simulation._clients).index(name)
         self.cuts = 0
         self.loses_response = False
 
@@ -303,7 +304,7 @@ class _Call(TinyCall):
         """A cut breaks a watch's connection, so that the watch has to resume."""
         chunk = await super().read_chunk()
         with trio.CancelScope(shield=True):  # or the chunk would be lost
-            await trio.sleep(2 * LATENCY_S)
+            await trio.sleep(2 * LATENCY_S + STAGGER_S * self._connection.number)
         if self._connection.cuts > self._earlier_cuts:
             raise NoResponseError("the connection was lost")
         return chunk
