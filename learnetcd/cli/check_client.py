@@ -26,7 +26,7 @@ def run(args: Namespace) -> int:
     report = ClientReport(search)
     print(report)
     if report.held:
-        print(f"That is no proof. For a longer search, add --runs {5 * search.budget}.")
+        print(f"That is not a proof. For a longer search, add --runs {5 * search.budget}.")
         return 0
     options = ["--seed", str(args.seed)] if args.seed != 1 else []
     command = shell_command("learnetcd", "tui", "--scenario", args.file, *options)

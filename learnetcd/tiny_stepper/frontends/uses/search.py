@@ -23,6 +23,7 @@ from learnetcd.recipes.system.definition import System
 from learnetcd.recipes.system.history import LEADER, Event, Fault, Place, Verdict
 from learnetcd.recipes.system.mistakes import checking_lines, mistake
 from learnetcd.tiny_stepper.frontends.uses.simulation import (
+    HANDOVER_S,
     MEMBER_OF,
     Simulation,
     simulated_sources,
@@ -32,8 +33,6 @@ RUNS = 100
 MAX_FAULTS = 4
 MARGIN_S = 0.005
 """Less than a request takes."""
-HANDOVER_S = 3
-"""How much longer than a lease a fault lasts, so that another program can take over."""
 PATIENCE = 3
 """A final guarantee must still fail if the programs get this many times as long."""
 
@@ -102,7 +101,9 @@ class FaultSearch:
         )
         size = 1 if is_of_programs else 3
         simulation = Simulation(self.system, plan, self._sources[size], self.seed)
-        simulation.runner.seconds *= patience
+        simulation.runner.seconds = patience * max(
+            self.system.seconds, self._longest_ttl_s + HANDOVER_S
+        )
         verdict = simulation.play()
         if verdict.is_final and patience == 1 and (later := self._try(plan, PATIENCE)).verdict.held:
             return later
@@ -141,6 +142,7 @@ class FaultSearch:
         name = event.actor
         long_s = self._longest_ttl_s + HANDOVER_S
         at = anchored(events, number)._replace(target=name, lasts_s=long_s)
+        demands_progress = "final_guarantee" in self.system.guarantees
         pause, cut = at._replace(verb="pause"), at._replace(verb="cut")
         options: list[tuple[str, float, Plan]] = []
         if event.kind in ("call", "request"):
@@ -150,7 +152,7 @@ class FaultSearch:
             options += [
                 ("pause", cost, (pause,)),
                 ("kill", cost, (at._replace(lasts_s=1),)),
-                ("kill", cost + 1, (at._replace(lasts_s=inf),)),
+                ("kill", cost if demands_progress else cost + 1, (at._replace(lasts_s=inf),)),
                 ("cut", 1, (cut,)),
                 ("compact", 0.5 if is_watch else 3, (pause if is_watch else cut, compact)),
                 ("members", 2, (cut._replace(target=name + MEMBER_OF),)),

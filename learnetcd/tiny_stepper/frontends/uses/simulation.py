@@ -43,11 +43,13 @@ from learnetcd.util.value_limits import MAX_CLOCK_MS
 HEARTBEAT_MS = 500
 ELECTION_TIMEOUT_MS = (1500, 3000)
 LATENCY_S = 0.01
-MAX_TTL_RUNS = 6
-"""A lease counts if it is at most this many times as long as a run."""
+HANDOVER_S = 3
+"""The time that another program gets to take over, once a lease has run out."""
 MAX_ITERATIONS = 20_000
 """Of a system's own loops, while no time passes."""
-RECIPES = Path(recipes.__file__).parent
+HELPER = re.compile(
+    rf"{re.escape(str(Path(recipes.__file__).parents[1]))}.(recipes.\w+|client.(mirror|renewal))\.py"
+)
 MEMBER_OF = "'s member"
 """As a fault's target, after a program's name: the member that it tries first."""
 
@@ -86,7 +88,6 @@ class Simulation(TinyCluster):
         self.furthest = State("")
         """The member that has applied the most, as it was before any crash."""
         self.longest_ttl_s = 0
-        """Of the leases that a run can outlast."""
         self._isolated: set[str] = set()
         self._revoked: set[int] = set()
         self._guard = LoopGuard(system.texts, MAX_ITERATIONS)
@@ -121,10 +122,10 @@ class Simulation(TinyCluster):
         return self.furthest.keyspace
 
     def note_grant(self, lease: api.Lease, owner: str) -> None:
-        """A much longer lease only cleans up, as it does for old messages."""
-        if lease.ttl <= MAX_TTL_RUNS * self.runner.system.seconds:
-            self.owners[lease.id] = owner
-            self.longest_ttl_s = max(self.longest_ttl_s, lease.ttl)
+        """The run must outlast a lease, or nobody could take over from its owner."""
+        self.owners[lease.id] = owner
+        self.longest_ttl_s = max(self.longest_ttl_s, lease.ttl)
+        self.runner.seconds = max(self.runner.seconds, lease.ttl + HANDOVER_S)
 
     def leases_with_keys(self, store: Keyspace) -> set[int]:
         """The other leases make no difference to anyone."""
@@ -273,7 +274,7 @@ class _Call(TinyCall):
         simulation = connection.simulation
         if process is None or self._http.path == "/version":
             return await super().send(deadline)
-        is_direct = _is_direct()
+        helpers = _helpers()
         simulation.runner.emit(events.request_event(process.name, self._http.path))
         await process.proceed()
         # What was on its way out when a pause began leaves before anything can cancel it.
@@ -286,9 +287,11 @@ class _Call(TinyCall):
             raise
         if self._id:
             request = simulation.request = self._request
-            if isinstance(request.message, api.Grant) and request.response.v3:
+            # A recipe's other leases only clean up, as they do for old messages.
+            is_owned = not helpers or helpers & {"presence", "session"}
+            if isinstance(request.message, api.Grant) and request.response.v3 and is_owned:
                 simulation.note_grant(request.response.v3.lease, process.name)
-            simulation.runner.emit(events.response_event(request, is_direct=is_direct))
+            simulation.runner.emit(events.response_event(request, is_direct=not helpers))
             simulation.request = None
         is_lost, connection.loses_response = connection.loses_response, False
         await trio.sleep(LATENCY_S)
@@ -310,10 +313,7 @@ class _Call(TinyCall):
         return chunk
 
 
-def _is_direct() -> bool:
-    """Whether the running task sends a request for its own code, and not for a recipe."""
+def _helpers() -> set[str]:
+    """The modules of the recipes, and the client's loops, for which the running task sends."""
     paths = (frame.f_code.co_filename for frame, _ in walk_stack(None))
-    return not any(map(_RECIPE.fullmatch, paths))
-
-
-_RECIPE = re.compile(rf"{re.escape(str(RECIPES))}.\w+\.py|.*client.(mirror|renewal)\.py")
+    return {Path(path).stem for path in paths if HELPER.fullmatch(path)}
