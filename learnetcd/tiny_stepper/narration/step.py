@@ -294,6 +294,15 @@ class Step:
         return self._entries_between(self.old.commit_index, self.new.commit_index)
 
     @property
+    def holds_back_commit(self) -> bool:
+        """Whether a leader has just learned that a majority has more than it commits (Figure 8)."""
+        matches = self.new.match_index
+        if self.new.role != "leader" or not matches or matches == self.old.match_index:
+            return False
+        copies = 1 + sum(index > self.new.commit_index for index in matches.values())
+        return copies >= majority(len(matches) + 1)
+
+    @property
     def applied(self) -> list[Entry]:
         """The entries that the member has applied to its store."""
         return self._entries_between(self.old.applied_index, self.new.applied_index)

@@ -23,6 +23,7 @@ Script = Iterator[Command]
 
 NEXT = Command("next")
 NO_LEADER = "no leader was elected"
+DIFFERENT = "It goes differently on this code."
 MAX_STEPS = 200
 MAX_FUTILE_STEPS = 30
 """Steps in a row that change no member, such as a message and its rejection."""
@@ -138,7 +139,8 @@ class Driver:
         `{"Oak": "paused"}`, stands beside a member or a row for this caption only. The code and
         the reason are those of the last event, or of the last call of the function `about`.
         """
-        require(all(facts), f"It goes differently on this code. Expected: “{caption}”")
+        is_news = self.moment.written is None  # on a copy, a wait may have ended at once
+        require(is_news and all(facts), f"{DIFFERENT} Expected: “{caption}”")
         written = Written(
             caption, why, self._picture, self._member, is_key, about=about, hides=self._hides
         )

@@ -7,9 +7,11 @@ from typing import Literal, NamedTuple
 from learnetcd.errors import UserError
 from learnetcd.tiny_stepper.frontends.scenarios.catalog import RANDOM, RESPONSES
 from learnetcd.tiny_stepper.frontends.scenarios.driver import (
+    DIFFERENT,
     Driver,
     ScenarioFailedError,
     ScenarioSkippedError,
+    Script,
 )
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario
 from learnetcd.tiny_stepper.narration.beats.bare import BareRecorder
@@ -54,7 +56,7 @@ class Trial:
         """Yield the number of each step, and that of the latest one again during a long wait."""
         try:
             self._check()
-            for command in self._scenario.script(self._driver):
+            for command in self._commands():
                 start_ms = self._driver.now_ms
                 yield from self.run.perform_in_parts(command)
                 self._check()
@@ -75,6 +77,15 @@ class Trial:
         for _ in self.play():
             pass
         return self.verdict
+
+    def _commands(self) -> Script:
+        """A scene's facts may ask for a leader, an entry or a message that a copy does not have."""
+        try:
+            yield from self._scenario.script(self._driver)
+        except (AttributeError, LookupError, ValueError) as error:
+            if not self._scenario.title:
+                raise
+            raise ScenarioFailedError(f"{DIFFERENT} The scene stops with {error!r}.") from error
 
     def _check_pause(self, command: Command, start_ms: int) -> None:
         """Next gives up after many messages that change nothing. Another try would be as slow."""

@@ -180,14 +180,16 @@ def _events_of_task(
             continue
         if busiest := _busiest([call for call in starts if call.path == path]):
             kept.append(starts[busiest])
-    kept += (starts[call] for call in _snapshot_calls(step, starts))
+    kept += (starts[call] for call in _hidden_calls(step, starts))
     return [event for event in [*resumptions, *events, *stack] if event in kept]
 
 
-def _snapshot_calls(step: Step, calls: Iterable[Call]) -> list[Call]:
-    """A snapshot is taken along with a commit, and sent on a tick. Those would hide its calls."""
+def _hidden_calls(step: Step, calls: Iterable[Call]) -> list[Call]:
+    """A commit would hide a snapshot, a tick its sending, and the next entry a withheld commit."""
     has_compacted = step.cause == "message" and step.new.log.snapshot != step.old.log.snapshot
-    names = ("Member.take_snapshot", "Log.compact") if has_compacted else ()
+    names = ["Member.take_snapshot", "Log.compact"] if has_compacted else []
+    if step.holds_back_commit:
+        names.append("Raft.advance_commit")
     return [call for call in calls if call.qualified_name in names or SENDS_SNAPSHOT.line_in(call)]
 
 

@@ -173,15 +173,21 @@ def lost_disk(driver: Driver) -> Script:
     driver.say(
         "S2 starts on the empty disk, and can reach only S3. It remembers no vote.",
         (driver[S2].term, driver[S2].voted_for) == (0, ""),
+        why="Raft relies on a member's disk for its term and its vote. S2 looks like a new member.",
     )
     yield from driver.time_out(S3)
     yield from driver.deliver(S3, S2)
-    driver.say("S3 asks for votes, also in term 1, and gets S2's.", driver[S2].voted_for == S3)
+    driver.say(
+        "S3 asks for votes, also in term 1, and gets S2's.",
+        driver[S2].voted_for == S3,
+        why="As far as S2 knows, it has not voted in this term.",
+    )
     yield from driver.deliver(S2, S3)
     driver.say(
         "S2 has voted twice in term 1, so S1 and S3 both lead.",
         leads(driver, S1, term=1),
         leads(driver, S3, term=1),
+        why="The two majorities share only S2, so everything depended on its record of its vote.",
         is_key=True,
         labels={S2: "lost its vote with its disk"},
     )

@@ -53,6 +53,7 @@ def v3_lease(driver: Driver) -> Script:
     driver.say(
         "Ann sends a keep-alive, and the lease has two seconds again.",
         renewal.state == "ok",
+        about="call",
     )
     yield from driver.run(1500)
     driver.say(

@@ -48,7 +48,7 @@ def _first_election(driver: Driver) -> Script:
     yield from wait_for_candidates(driver, S2)
     driver.say(
         "S2 times out first. It starts term 1, and asks the others for their votes.",
-        _terms(driver) == [0, 1, 0],
+        _current_terms(driver) == [0, 1, 0],
     )
     yield from driver.deliver(S2, S1)
     driver.say(
@@ -131,7 +131,7 @@ def _isolate_old_leader(driver: Driver) -> Script:
     yield from driver.run(0)
     driver.say(
         "No heartbeat reaches S2, so it times out three times, and reaches term 4.",
-        _terms(driver) == [3, 4, 3],
+        _current_terms(driver) == [3, 4, 3],
         about="start_election",
     )
 
@@ -151,7 +151,6 @@ def _outdated_candidate(driver: Driver) -> Script:
     driver.say(
         "S1 and S3 adopt term 5, so S3 steps down. Both say no.",
         _is_rejected(driver, term=5),
-        about="follow",
     )
     yield from driver.run(0)
     yield from driver.set_timers(S1=1400, S2=1000, S3=1800)
@@ -164,7 +163,8 @@ def _outdated_candidate(driver: Driver) -> Script:
     yield from driver.wait(lambda: driver[S2].term == 6, NO_LEADER)
     yield from driver.sync()
     driver.say(
-        "S2 times out first again, and asks for votes in term 6.", _terms(driver) == [5, 6, 5]
+        "S2 times out first again, and asks for votes in term 6.",
+        _current_terms(driver) == [5, 6, 5],
     )
     yield from driver.deliver(S2, S1)
     yield from driver.deliver(S2, S3)
@@ -192,7 +192,7 @@ def _outdated_candidate(driver: Driver) -> Script:
     )
 
 
-def _terms(driver: Driver) -> list[int]:
+def _current_terms(driver: Driver) -> list[int]:
     return [state.term for state in driver.moment.states.values()]
 
 

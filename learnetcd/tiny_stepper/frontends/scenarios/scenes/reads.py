@@ -152,6 +152,7 @@ def linearizable_read(driver: Driver) -> Script:
     driver.say(
         "A client asks for x. S1 holds the read, and asks whether it still leads.",
         not is_acknowledged(driver, read),
+        bool(driver.moment.oldest_message(S1, S2)),
         about="read_index",
     )
     yield from driver.deliver(S1, S2)
@@ -168,7 +169,9 @@ def linearizable_read(driver: Driver) -> Script:
     )
     read = yield from start_read(driver, CLIENT, S2)
     driver.say(
-        "A follower can serve a read too. S2 asks the leader for a read index.", about="read_index"
+        "A follower can serve a read too. S2 asks the leader for a read index.",
+        bool(driver.moment.oldest_message(S2, S1)),
+        about="read_index",
     )
     yield from driver.deliver(S2, S1)
     driver.say(

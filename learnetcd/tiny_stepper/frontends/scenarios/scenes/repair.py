@@ -82,9 +82,10 @@ def old_entry_goes(driver: Driver) -> Script:
     yield Command("heal")
     driver.say("The partition heals.")
     yield from driver.wait(lambda: driver.moment.oldest_message(S2, S1), "S2 sends S1 nothing")
+    heartbeat, _ = driver.moment.wire[driver.moment.oldest_message(S2, S1)]
     driver.say(
         "S2's next heartbeat carries all that S1 has not confirmed: entries 3 and 4.",
-        driver.moment.wire[driver.moment.oldest_message(S2, S1)][0].body.previous_index == 2,
+        [entry.index for entry in heartbeat.body.entries] == [3, 4],
         labels={S1: "← entries 3 and 4"},
         is_key=True,
     )

@@ -131,6 +131,7 @@ def unknown_lost(driver: Driver) -> Script:
     driver.say(
         "Ann's request times out. Only S1 has x=1.",
         driver.response(write) == TIMEOUT,
+        [terms(driver, name) for name in NAMES] == [[1, 1], [1, 2], [1, 2]],
         is_key=True,
     )
     yield Command("heal")

@@ -97,6 +97,7 @@ def old_versions(driver: Driver) -> Script:
     driver.say(
         "Old versions last only until compaction: Bob can no longer read revision 2.",
         read.text == api.COMPACTED,
+        why="The store rejects a read of a compacted revision, because the result could be wrong.",
         about="range",
     )
 
