@@ -20,8 +20,11 @@ from learnetcd.view_model.focus.hidden import without
 from learnetcd.view_model.focus.logs import with_log_grid
 from learnetcd.view_model.focus.order import with_focus
 from learnetcd.view_model.focus.subjects import Focus, named_entries
-from learnetcd.view_model.model import Beat, map_frames
+from learnetcd.view_model.model import Beat, Frame, map_frames
+from learnetcd.view_model.model.occurrences import Transit
 from learnetcd.view_model.pictures import DATA, INSIDE, LOGS, MEMORY, RAFT, REQUESTS
+
+OK = "OK"
 
 
 def ends_press(moments: Sequence[Moment], number: int, picture: str) -> bool:
@@ -75,6 +78,28 @@ def _focused(beat: Beat, moment: Moment) -> Beat:
     """Show the evidence for an author's caption."""
     clients = [client_of(request) for request in moment.requests]
     entries = named_entries(beat, listed=())
-    return with_focus(
-        beat, Focus(entries=entries, is_written=True, recent_requests=lambda: clients)
+    focus = Focus(entries=entries, is_written=True, recent_requests=lambda: clients)
+    return _with_plain_ok(with_focus(beat, focus), moment)
+
+
+def _with_plain_ok(beat: Beat, moment: Moment) -> Beat:
+    """A scene is not about HTTP, so the response to a write is `OK` instead of `201 Created`."""
+    writes = (one for one in moment.requests if one.verb == "put" and not one.v3)
+    texts = {one.response.text for one in writes if one.response.state == "ok"}
+
+    def on_cards(frame: Frame) -> Frame:
+        cards = (
+            replace(one, response=OK) if one.response in texts else one for one in frame.clients
+        )
+        return replace(frame, clients=tuple(cards))
+
+    flights = (
+        replace(one, message=replace(one.message, label=OK)) if one.message.detail in texts else one
+        for one in beat.flights
     )
+    occurrences = (
+        one._replace(label=OK) if isinstance(one, Transit) and one.content.result in texts else one
+        for one in beat.occurrences
+    )
+    beat = replace(beat, flights=tuple(flights), occurrences=tuple(occurrences))
+    return map_frames(beat, on_cards)
