@@ -7,6 +7,7 @@ from typing import NamedTuple, override
 
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import is_read, text_of
+from learnetcd.tiny_stepper.narration.beats.exchanges import OUTCOMES
 from learnetcd.tiny_stepper.narration.beats.moment import Moment
 from learnetcd.tiny_stepper.narration.beats.stores import is_cut_off
 from learnetcd.tiny_stepper.simulator.client import CLIENT, KEY_NOT_FOUND, Request, is_swap
@@ -19,7 +20,6 @@ from learnetcd.view_model.model.sentence import READER
 from learnetcd.view_model.requests.board import draw_requests
 from learnetcd.view_model.requests.history import RECENT, Call, History
 
-OUTCOMES = {"waiting": "pending", "ok": "done", "failed": "refused", "unknown": "unknown"}
 MODELED_OPTIONS = {"prevValue", "prevExist"}
 
 

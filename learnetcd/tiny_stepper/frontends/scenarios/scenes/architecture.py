@@ -17,6 +17,8 @@ from learnetcd.tiny_stepper.simulator.client import CLIENT
 from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.view_model.pictures import INSIDE, MEMORY
 
+LOCAL_READ = Command("get", key="x", is_local=True)
+
 MAJORITY = "A write commits only after a majority has synced it to disk."
 ONLY_THE_STORE = "A local read looks only at the store, never at the log or at another member."
 ASKS_THE_LEADER = "Only the leader can tell a follower how much has been committed."
@@ -38,7 +40,7 @@ def store_last(driver: Driver) -> Script:
         driver[S1].store == {"x": "red"},
         why=MAJORITY,
     )
-    read = yield from bob.receive((yield from bob.send(Command("get", key="x", is_local=True))))
+    read = yield from bob.ask(LOCAL_READ)
     driver.say(
         "Bob's local read goes straight to S1's store, which still holds red.",
         read.value == "red",
@@ -129,7 +131,7 @@ def two_reads(driver: Driver) -> Script:
     yield from ann.put("x", "1")
     yield Command("hold", S1, subject=S3)
     driver.say("Ann writes at S1, and Bob then reads at S3. Does he see her write?")
-    response = yield from ann.receive((yield from ann.send(Command("put", key="x", value="2"))))
+    response = yield from ann.ask(Command("put", key="x", value="2"))
     driver.say(
         "S1 and S2 save Ann's x=2, so it commits. It has yet to reach S3.",
         response.state == "ok",
@@ -137,7 +139,7 @@ def two_reads(driver: Driver) -> Script:
         why="The link to S3 is slow, but S1 and S2 are a majority.",
         about="handle_append_reply",
     )
-    read = yield from bob.receive((yield from bob.send(Command("get", key="x", is_local=True))))
+    read = yield from bob.ask(LOCAL_READ)
     driver.say(
         "Bob's local read goes straight to S3's store. It is instant, but stale.",
         read.value == "1",
@@ -184,7 +186,7 @@ def slow_disks(driver: Driver) -> Script:
         why=MAJORITY,
         about="run",
     )
-    read = yield from ann.receive((yield from ann.send(Command("get", key="x", is_local=True))))
+    read = yield from ann.ask(LOCAL_READ)
     driver.say(
         "Ann's local read never touches the WAL, so it is answered at once.",
         read.value == "1",

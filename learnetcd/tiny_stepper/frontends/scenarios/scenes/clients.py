@@ -43,9 +43,13 @@ class Client:
         yield from self.driver.wait_for(request)
         return self.driver.response(request)
 
+    def ask(self, request: object) -> Steps[Response]:
+        """Send and receive, and stop at the response."""
+        return (yield from self.receive((yield from self.send(request))))
+
     def call(self, request: object) -> Steps[Response]:
-        """Send and receive, and let the members that the leader reaches catch up."""
-        response = yield from self.receive((yield from self.send(request)))
+        """The same, but let the members that the leader reaches catch up."""
+        response = yield from self.ask(request)
         if self.driver.moment.lasting_leader:
             yield from spread(self.driver)
         return response

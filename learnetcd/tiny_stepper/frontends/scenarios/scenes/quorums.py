@@ -2,11 +2,19 @@
 
 from learnetcd.tiny_stepper.frontends.scenarios.driver import NO_LEADER, Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
-from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import S1, S2, S3, elect, leads
-from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import Steps
-from learnetcd.tiny_stepper.simulator.client import TIMEOUT, Request
-
-S4, S5 = "S4", "S5"
+from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
+    S1,
+    S2,
+    S3,
+    S4,
+    S5,
+    elect,
+    is_acknowledged,
+    leads,
+    start_with_x,
+    start_write,
+)
+from learnetcd.tiny_stepper.simulator.client import TIMEOUT
 
 ALL_COUNT = "A quorum is more than half of all members, including those that are down."
 RESENDS = "A leader keeps sending an entry until the follower acknowledges it."
@@ -18,13 +26,13 @@ NEAREST = (
 @scene("A cluster of two members", size=2, hides=("stores",))
 def spare(driver: Driver) -> Script:
     """A two-member cluster stops when either member fails."""
-    yield from _start_with_x(driver, S1)
+    yield from start_with_x(driver, S1)
     driver.say("Two members both have x=1. Can the cluster survive the loss of one?")
     yield from driver.crash(S2)
     driver.say(
         "S2 crashes. S1 is still the leader, and has all the data.", leads(driver, S1, term=1)
     )
-    write = yield from _write(driver, "2")
+    write = yield from start_write(driver, S1, "x=2")
     driver.say("A client writes x=2, and S1 stores it.", _holders(driver) == [S1], about="propose")
     yield from driver.wait_for(write)
     driver.say(
@@ -62,19 +70,19 @@ def kill_them(driver: Driver) -> Script:
     )
     yield from driver.crash(S5)
     driver.say("A second member crashes, which leaves three.")
-    write = yield from _write(driver, "1")
+    write = yield from start_write(driver, S4, "x=1")
     yield from driver.wait(lambda: len(_holders(driver)) == 3)
     driver.say("A client writes x=1, and all three store it.", _holders(driver) == [S2, S3, S4])
     yield from driver.run(0)
     driver.say(
         "Three of five is a majority, so x=1 commits.",
-        driver.response(write).state == "ok",
+        is_acknowledged(driver, write),
         about="advance_commit",
         is_key=True,
     )
     yield from driver.crash(S3)
     driver.say("A third member crashes, which leaves two.")
-    write = yield from _write(driver, "2")
+    write = yield from start_write(driver, S4, "x=2")
     yield from driver.run(0)
     driver.say(
         "A client writes x=2, and both remaining members store it.", _holders(driver) == [S2, S4]
@@ -93,7 +101,7 @@ def nearest_two(driver: Driver) -> Script:
     """In a five-member cluster, the leader waits only for the two fastest followers."""
     yield from elect(driver, S1)
     driver.say("S2 and S3 are near the leader, but S4 and S5 are far. Who delays writes?")
-    yield from _write(driver, "1")
+    yield from start_write(driver, S1, "x=1")
     driver.say(
         "S1 stores x=1 and sends it to all four followers.",
         _holders(driver) == [S1],
@@ -122,11 +130,11 @@ def nearest_two(driver: Driver) -> Script:
 @scene("A cluster in two data centers", size=5, hides=("stores",))
 def two_rooms(driver: Driver) -> Script:
     """A cluster in two data centers stops if the larger one fails."""
-    yield from _start_with_x(driver, S4)
+    yield from start_with_x(driver, S4)
     driver.say("S1, S2 and S3 share a data center. S4 and S5 are in another.")
     yield from driver.crash(S1, S2, S3)
     driver.say("The larger data center goes offline.")
-    write = yield from _write(driver, "2")
+    write = yield from start_write(driver, S4, "x=2")
     yield from driver.run(0)
     driver.say("A client writes x=2, and S4 and S5 store it.", _holders(driver) == [S4, S5])
     yield from driver.wait_for(write)
@@ -136,19 +144,6 @@ def two_rooms(driver: Driver) -> Script:
         why=ALL_COUNT,
         is_key=True,
     )
-
-
-def _start_with_x(driver: Driver, leader: str) -> Script:
-    yield from elect(driver, leader)
-    yield from _write(driver, "1")
-    yield from driver.run(0)
-
-
-def _write(driver: Driver, value: str) -> Steps[Request]:
-    """Stop when the leader has sent the entry."""
-    write = yield from driver.send("put", "x", value)
-    yield from driver.sync()
-    return write
 
 
 def _holders(driver: Driver) -> list[str]:

@@ -11,6 +11,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     have_one_log,
     is_acknowledged,
     leads,
+    start_with_x,
     start_write,
     terms,
     win_election,
@@ -32,7 +33,7 @@ LOG_MATCHING = "Two logs that have the same term at an index are identical up to
 @scene("Two entries at the same index", picture=LOGS)
 def two_truths(driver: Driver) -> Script:
     """A partition can leave two leaders, of different terms, with different entries at an index."""
-    yield from _commit_first_write(driver)
+    yield from start_with_x(driver)
     driver.say(
         "The three logs start out the same. How could they come to disagree?", have_one_log(driver)
     )
@@ -68,7 +69,7 @@ def two_truths(driver: Driver) -> Script:
 @scene("A conflicting entry", picture=LOGS)
 def old_entry_goes(driver: Driver) -> Script:
     """A follower replaces a conflicting entry with the leader's."""
-    yield from _commit_first_write(driver)
+    yield from start_with_x(driver)
     yield from driver.isolate(S1)
     lost = yield from start_write(driver, S1, "x=2")
     yield from elect(driver, S2)
@@ -180,12 +181,6 @@ def log_backtracking(driver: Driver) -> Script:
         driver[S1].commit_index == 4,
         why=ONLY_CONFIRMED,
     )
-
-
-def _commit_first_write(driver: Driver) -> Script:
-    yield from elect(driver, S1)
-    yield from start_write(driver, S1, "x=1")
-    yield from driver.run(0)
 
 
 def _deliver_a_duplicate_late(driver: Driver, opening: str) -> Script:

@@ -3,15 +3,15 @@
 from learnetcd.tiny.v3.api import Compare, Operation, Put, Txn
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
-from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client
+from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client, stored
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     S1,
     S2,
     elect,
     have_one_log,
     is_acknowledged,
+    start_store,
 )
-from learnetcd.tiny_stepper.simulator.client import CLIENT
 from learnetcd.view_model.pictures import DATA
 
 SERIAL = "serial/ann"
@@ -26,7 +26,7 @@ WHEN_APPLIED = "The retry is committed like any other entry. It is recognized wh
 def paid_twice(driver: Driver) -> Script:
     """A client that retries after a timeout can move the money twice."""
     ann = Client(driver, "Ann")
-    yield from _open_accounts(driver)
+    yield from start_store(driver, Txn([], _balances(10, 0)))
     driver.say("Ann pays Ben 3 coins, but gets no response. Should she try again?")
     yield from _lose_response(ann, Txn([], _balances(7, 3)), "Ann sends the transfer")
     yield from elect(driver, S2)
@@ -41,7 +41,7 @@ def paid_twice(driver: Driver) -> Script:
     yield from ann.call(Txn([], _balances(4, 6)))
     driver.say(
         "Ann subtracts 3 again, so the money moves twice.",
-        _value(driver, "ben") == "6",
+        stored(driver, S2).get("ben") == "6",
         why=NEW_REQUEST,
         is_key=True,
         labels={"ben": "received 6 instead of 3"},
@@ -53,13 +53,13 @@ def serial_numbers(driver: Driver) -> Script:
     """A state machine that records each client's last serial number applies a request once."""
     ann = Client(driver, "Ann")
     transfer = Txn([Compare(SERIAL, "value", "<", "1")], [*_balances(7, 3), Put(SERIAL, "1")])
-    yield from _open_accounts(driver, Put(SERIAL, "0"))
+    yield from start_store(driver, Txn([], [*_balances(10, 0), Put(SERIAL, "0")]))
     driver.say("Ann numbers her requests. Can the state machine recognize a retry?")
     yield from _lose_response(ann, transfer, "Ann sends the transfer as her request 1")
     yield from elect(driver, S2)
     driver.say(
         "The new leader applies the transfer, and records its serial number.",
-        _value(driver, SERIAL) == "1",
+        stored(driver, S2).get(SERIAL) == "1",
         why=IN_THE_STORE,
     )
     before = driver[S2].keys_of(v3=True)
@@ -77,11 +77,6 @@ def _balances(ann: int, ben: int) -> list[Operation]:
     return [Put("ann", str(ann)), Put("ben", str(ben))]
 
 
-def _open_accounts(driver: Driver, *others: Put) -> Script:
-    yield from elect(driver, S1)
-    yield from Client(driver, CLIENT).call(Txn([], [*_balances(10, 0), *others]))
-
-
 def _lose_response(client: Client, transfer: Txn, sending: str) -> Script:
     driver = client.driver
     last_index = driver[S1].log.last_index
@@ -94,7 +89,3 @@ def _lose_response(client: Client, transfer: Txn, sending: str) -> Script:
         "The leader crashes before it responds. Ann can't tell whether she has paid.",
         not is_acknowledged(driver, request),
     )
-
-
-def _value(driver: Driver, key: str) -> str | None:
-    return driver[S2].keys_of(v3=True).values.get(key)

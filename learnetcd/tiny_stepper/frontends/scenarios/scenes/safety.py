@@ -4,8 +4,6 @@ In those of Figure 8, a message has room for one entry. Otherwise, a new leader'
 travel with the old entry, and protect it.
 """
 
-from collections.abc import Generator
-
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.repair import LEADER_PREVAILS
@@ -13,6 +11,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     S1,
     S2,
     S3,
+    S5,
     acknowledge,
     elect,
     have_one_log,
@@ -22,12 +21,12 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     terms,
     win_election,
 )
+from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import Steps
 from learnetcd.tiny_stepper.narration.beats.moment import Command
 from learnetcd.tiny_stepper.simulator.client import Request
 from learnetcd.tiny_stepper.simulator.loading.given_logs import GivenLogs
 from learnetcd.view_model.pictures import LOGS
 
-S5 = "S5"
 COUNT_ANY_ENTRY = " and self.log.term_at(index) == self.term:", ":"
 FIGURE_8C = GivenLogs(((1, 2, 4), (1, 2), (1, 2), (1,), (1, 3)), 4)
 
@@ -155,7 +154,7 @@ def figure_8c(driver: Driver) -> Script:
     )
 
 
-def _append_alone(driver: Driver) -> Generator[Command, None, Request]:
+def _append_alone(driver: Driver) -> Steps[Request]:
     yield from driver.isolate(S1)
     return (yield from start_write(driver, S1, "x=1"))
 
@@ -172,7 +171,7 @@ def _copy_old_entry(driver: Driver) -> Script:
     yield from driver.sync()
 
 
-def _begin_term_3(driver: Driver, question: str) -> Generator[Command, None, Request]:
+def _begin_term_3(driver: Driver, question: str) -> Steps[Request]:
     """Open in the middle of `fig8`, and go on to the commit that the rule prevents."""
     yield from elect(driver, S1)
     write = yield from _append_alone(driver)

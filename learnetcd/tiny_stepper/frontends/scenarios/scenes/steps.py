@@ -1,16 +1,15 @@
 """The steps and the facts that several scenes have."""
 
-from collections.abc import Generator
-
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client
-from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import spread
+from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import Steps, spread
 from learnetcd.tiny_stepper.narration.beats.moment import Command, finishing
 from learnetcd.tiny_stepper.simulator.client import CLIENT, Request
 from learnetcd.tiny_stepper.simulator.machine import NAMES
 from learnetcd.util.text import join_with_and
 
 S1, S2, S3 = NAMES
+S4, S5 = "S4", "S5"
 
 
 def wait_for_candidates(driver: Driver, *names: str) -> Script:
@@ -44,14 +43,19 @@ def win_election(driver: Driver, name: str) -> Script:
     yield from driver.sync()
 
 
-def start_write(
-    driver: Driver, name: str, pair: str, client: str = CLIENT
-) -> Generator[Command, None, Request]:
+def start_write(driver: Driver, name: str, pair: str, client: str = CLIENT) -> Steps[Request]:
     """Send a member a write such as `x=1`, and stop when it has passed that on."""
     key, _, value = pair.partition("=")
     request = yield from Client(driver, client, at=name).send(Command("put", key=key, value=value))
     yield from driver.sync()
     return request
+
+
+def start_with_x(driver: Driver, leader: str = S1) -> Script:
+    """Let a member lead, and commit x=1 everywhere."""
+    yield from elect(driver, leader)
+    yield from start_write(driver, leader, "x=1")
+    yield from driver.run(0)
 
 
 def is_acknowledged(driver: Driver, write: Request) -> bool:
