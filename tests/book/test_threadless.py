@@ -83,7 +83,7 @@ def test_a_freed_world_ends_before_the_next_job(browser):
 def test_a_hook_may_read_input_but_not_step(browser, monkeypatch):
     monkeypatch.setattr("builtins.input", lambda prompt="": "yes")
     cluster, answers = TinyCluster(), []
-    cluster.trace(lambda member, verb, subject: (answers.append(input()), cluster.step()))
+    cluster.on(lambda member, verb, subject: (answers.append(input()), cluster.step()))
     with pytest.raises(UserError, match="middle of a step"):
         cluster.put("x", "1")
     assert set(answers) == {"yes"}

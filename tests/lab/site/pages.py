@@ -21,6 +21,7 @@ SMALL_PHONE = {"width": 360, "height": 640}
 INCIDENT, NODE_INCIDENT = "on-call-slow-writes", "on-call-kubeadm-restore"
 CLUSTER_NOTEBOOK = file_name(chapter_by_number(1))
 COURSE_NOTEBOOK = file_name(chapter_by_number(3))
+TINY_NOTEBOOK = file_name(chapter_by_number(4))
 
 GRANT_VOTE = "learnetcd.etcd.raft.rules:GRANT_VOTE"
 GET_TEXT = "node => ace.edit(node).getValue()"
@@ -67,7 +68,7 @@ def add_excerpts(folder: Path) -> None:
 
 
 def shorten_notebooks(folder: Path) -> None:
-    """Replace two of JupyterLite's notebooks with a few cells each."""
+    """Replace three of JupyterLite's notebooks with a few cells each."""
     cells = [
         "from learnetcd import Cluster\n\nCluster(3)",
         'from learnetcd.cli import main\n\nmain(["check", "swarm", "--seeds", "1"])',
@@ -75,7 +76,13 @@ def shorten_notebooks(folder: Path) -> None:
     stored = notebook(cells)
     picture = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"></svg>'
     stored["cells"].append(code_cell("", {"image/svg+xml": picture, "text/plain": "A picture"}))
+    tiny_cells = [
+        "from learnetcd_lessons.jupyter.cells import Lesson\n\n"
+        'lesson = Lesson(3)\nlesson.play("split")',
+        'mine = lesson.my_cluster()\nmine.put("x", "42")\nprint("x is", mine.get("x"))',
+    ]
     notebooks = {
+        TINY_NOTEBOOK: json.dumps(notebook(tiny_cells)),
         CLUSTER_NOTEBOOK: json.dumps(stored),
         COURSE_NOTEBOOK: sitting.chapter_text(),
     }
