@@ -16,6 +16,11 @@ def open_stage(page: Page, scene: str):
     return stage
 
 
+def open_code(stage):
+    stage.get_by_role("button", name="Details").click()
+    stage.get_by_role("tab", name="Code").click()
+
+
 def test_a_what_if_starts_python_and_a_solved_method_runs_in_the_next_scene(site: str, page: Page):
     page.emulate_media(reduced_motion="reduce")
     page.goto(f"{site}/{CHAPTER.slug}.html")
@@ -27,7 +32,7 @@ def test_a_what_if_starts_python_and_a_solved_method_runs_in_the_next_scene(site
     stage.get_by_role("button", name="Crash S2").click()
     expect(stage.locator(".crashed .name")).to_have_text("S2", timeout=PYTHON_MS)
     stage.get_by_role("button", name="Next", exact=True).click()
-    stage.get_by_role("button", name="Code", exact=True).click()
+    open_code(stage)
     expect(stage).to_contain_text("This method is folded", timeout=PYTHON_MS)
     expect(stage).not_to_contain_text("can_vote")
     save_screenshot(page, "what-if in a tiny scene")
@@ -44,7 +49,7 @@ def test_a_what_if_starts_python_and_a_solved_method_runs_in_the_next_scene(site
     for _ in range(2):
         stage.get_by_role("button", name="Next", exact=True).click()
     expect(stage).to_contain_text("(on your etcd)", timeout=PYTHON_MS)
-    stage.get_by_role("button", name="Code", exact=True).click()
+    open_code(stage)
     expect(stage).to_contain_text("def handle_vote_request", timeout=PYTHON_MS)
     expect(stage).not_to_contain_text("This method is folded")
     save_screenshot(page, "own method in a tiny scene")
