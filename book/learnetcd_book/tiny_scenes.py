@@ -35,7 +35,7 @@ def record_scene(scene: Scenario, *, has_code: bool) -> dict[str, object]:
 
 def _script(beats: RoundBeats, *, has_code: bool) -> dict[str, Any]:
     view = beats.view()
-    script = beats_around(beats, view, reach=len(view.stops)) | {
+    script: dict[str, Any] = beats_around(beats, view, reach=len(view.stops)) | {
         "title": view.title,
         "picture": view.picture,
         "poster": build_poster(beats),
