@@ -63,7 +63,7 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
         beat = with_inside(beat, moments, member)
     elif picture == MEMORY:
         beat = with_memory(beat, moments, member)
-    if written and written.labels:
+    if written and written.labels and _is_scenes_view(beat, written, picture, member):
         beat = with_labels(beat, written.labels)
     if picture == LOGS:  # its rows take the members' labels
         beat = map_frames(beat, with_log_grid)
@@ -72,6 +72,12 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
     if beat.board:
         beat = with_caption(beat, written.caption)
     return replace(beat, aside=written.note)
+
+
+def _is_scenes_view(beat: Beat, written: Written, picture: str, member: str) -> bool:
+    """A label such as "slow disk" would be false on another member's row, or on another board."""
+    is_its_member = member == written.member or not (member and written.member)
+    return beat.board is None or (picture == written.picture and is_its_member)
 
 
 def _focused(beat: Beat, moment: Moment) -> Beat:
