@@ -8,6 +8,7 @@ They rely only on the names of methods and attributes, which the rest of the pro
 
 import ast
 from collections.abc import Iterator
+from functools import lru_cache
 from typing import NamedTuple
 
 from learnetcd.view_model.code.tracer import Call
@@ -29,17 +30,24 @@ class Landmark(NamedTuple):
         return next((node.lineno for node in statements if self._matches(node)), 0)
 
     def _matches(self, statement: ast.stmt) -> bool:
-        called = {""}
-        assigned = {""}
-        for node in _own_expressions(statement):
-            match node:
-                case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)):
-                    called.add(name)
-                case ast.Attribute(attr=name, ctx=ast.Store()):
-                    assigned.add(name)
-                case ast.Subscript(value=ast.Attribute(attr=name), ctx=ast.Store()):
-                    assigned.add(name)
+        called, assigned = _names_in(statement)
         return self.calls in called and self.assigns in assigned
+
+
+@lru_cache(maxsize=4096)
+def _names_in(statement: ast.stmt) -> tuple[set[str], set[str]]:
+    """The functions that a statement calls, and the attributes that it assigns."""
+    called = {""}
+    assigned = {""}
+    for node in _own_expressions(statement):
+        match node:
+            case ast.Call(func=ast.Name(id=name) | ast.Attribute(attr=name)):
+                called.add(name)
+            case ast.Attribute(attr=name, ctx=ast.Store()):
+                assigned.add(name)
+            case ast.Subscript(value=ast.Attribute(attr=name), ctx=ast.Store()):
+                assigned.add(name)
+    return called, assigned
 
 
 def _own_expressions(statement: ast.stmt) -> Iterator[ast.AST]:
