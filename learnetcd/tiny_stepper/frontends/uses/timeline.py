@@ -99,16 +99,17 @@ def _merge(sights: Sequence[Sight]) -> list[Column]:
 
 
 def _choose(columns: Sequence[Column]) -> list[Column]:
-    labels = [column[-1].event.label for column in columns]
+    calls = [(column[-1].event.actor, column[-1].event.label) for column in columns]
+    latest = columns[-1][-1].event
 
     def rank(at: int) -> tuple[int, int]:
         event = columns[at][-1].event
         importance = max(IMPORTANCE.get(sight.event.kind, 1) for sight in columns[at])
         if at == len(columns) - 1:
             importance = 6
-        elif event.kind == "result" and event.label in labels[:at]:
+        elif event.kind == "result" and calls[at] in calls[:at]:
             importance = 1
-        elif event.kind == "result" and event.label == labels[-1]:  # the latest call repeats it
+        elif event.kind == "result" and event.label == latest.label:  # the latest call repeats it
             importance = 5
         elif event.fault and not event.has_failed:  # the lane shows that it has ended
             importance = 0
