@@ -21,6 +21,7 @@ from learnetcd_book import exercises_in_page, in_page, python_runtime, tiny_scen
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.jupyter.cells import Lesson
 from tests.suite.tiers import IS_LONG, sample_by_name
 
 
@@ -87,6 +88,12 @@ def test_a_hook_may_read_input_but_not_step(browser, monkeypatch):
     with pytest.raises(UserError, match="middle of a step"):
         cluster.put("x", "1")
     assert set(answers) == {"yes"}
+
+
+def test_a_notebooks_cluster_writes_no_copy(browser, tmp_path):
+    folder.start(tmp_path, only=[])
+    assert Lesson(3, tmp_path).my_cluster().put("x", "1") == 1
+    assert not (tmp_path / "my_etcd").exists()
 
 
 def test_etcdctl_says_that_it_needs_a_thread(browser):
