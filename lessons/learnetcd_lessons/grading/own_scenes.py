@@ -1,5 +1,6 @@
 """Play a chapter's scenes on the student's etcd, or on ours until they have written a method."""
 
+from contextlib import suppress
 from pathlib import Path
 
 from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
@@ -13,7 +14,8 @@ def own_program(parent: Path | None) -> Path | None:
     """Return `my_etcd` in a folder, if any of its methods is the student's."""
     if parent is None or not (parent / OWN_FOLDER).is_dir():
         return None
-    my_etcd.upgrade(parent)
+    with suppress(OSError):  # a read-only folder must not keep a scene from playing
+        my_etcd.upgrade(parent)
     statuses = my_etcd.statuses(parent / OWN_FOLDER).values()
     has_own_method = any(status in my_etcd.OWN_STATUSES for status in statuses)
     return parent / OWN_FOLDER if has_own_method else None
