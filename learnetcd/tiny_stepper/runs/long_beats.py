@@ -72,10 +72,17 @@ def _round_about(function: str, parts: Sequence[Sequence[Moment]]) -> Round | No
     steps = [(step, part) for part in reversed(parts) for step in reversed(part)]
     own = ((step, part, step.beat.code) for step, part in steps)
     others = ((step, part, code) for step, part in steps for code in _outlined_calls(step))
+    helper = None  # a copy may have moved the function's work into one of its own
     for step, part, code in chain(own, others):
         if code and code.function == function:
-            return Round(part[0].beat.last, step, replace(merge(part, step), code=code))
-    return None
+            return _round_with(code, step, part)
+        if code and not helper and function in (caller.function for caller in code.callers[-1:]):
+            helper = code, step, part
+    return _round_with(*helper) if helper else None
+
+
+def _round_with(code: CodeView, step: Moment, part: Sequence[Moment]) -> Round:
+    return Round(part[0].beat.last, step, replace(merge(part, step), code=code))
 
 
 def _outlined_calls(step: Moment) -> list[CodeView]:

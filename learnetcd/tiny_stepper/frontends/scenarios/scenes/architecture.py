@@ -196,8 +196,8 @@ def slow_disks(driver: Driver) -> Script:
     driver.say(
         "After 400 ms, Bob is still waiting for the disk.",
         driver.response(write).state == "waiting",
-        driver[S2].log.last_index == driver[S3].log.last_index < driver[S1].log.last_index,
-        why="The leader's loop saves before it sends, so the followers do not have the entry yet.",
+        S1 in driver.moment.syncing,
+        why="The leader's loop waits for its own fsync, and can commit nothing until then.",
         is_key=True,
         labels={"WAL": "slow disk"},
     )
