@@ -5,15 +5,22 @@ A *track* is a sequence of pages with a Continue button: the evening, the chapte
 
 import json
 from dataclasses import asdict, dataclass, field
+from functools import cache
 from pathlib import Path
 
 from learnetcd.stepping.simulator.language.library import INCIDENTS
 from learnetcd_book.chapter_page import work_area_block
 from learnetcd_book.evening import pages, story
 from learnetcd_book.exercises_in_page import LESSONS_FOLDER
-from learnetcd_lessons.checks.exercise import Exercise, Predict
+from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import QUIZ, Chapter, chapter_by_number, chapters
-from learnetcd_lessons.content.chapter.ids import all_ids, predecessor_of
+from learnetcd_lessons.content.chapter.ids import (
+    all_ids,
+    exercise_or_none,
+    ids_of,
+    is_optional,
+    predecessor_of,
+)
 from learnetcd_lessons.content.chapter.programs import fold_note, method_exercises
 from learnetcd_lessons.content.course import INSIDE_ROUTE, reading_order
 from learnetcd_lessons.grading.folder import PROGRESS_FILE, QUIZ_FILE
@@ -31,6 +38,7 @@ class Page:
     """The IDs of the work that finishes it. A page without any gets no tick."""
     is_optional: bool = False
     """Whether its track is finished without it."""
+    chapter: int | None = None
     earlier: list[str] = field(default_factory=list)
     """For a chapter: the IDs of the work that finished it in version 0.20.0."""
 
@@ -117,20 +125,23 @@ def evening_pages(*, has_python: bool) -> list[Page]:
 
 def chapter_page(chapter: Chapter) -> Page:
     """Return a chapter's page, with its required quizzes and the exercises a browser can check."""
-    required = [
-        chapter.id_of(exercise)
-        for exercise in chapter.exercises
-        if not exercise.optional and _runs_in_browser(chapter.id_of(exercise), exercise)
-    ]
-    if any(not quiz.optional for quiz in chapter.quizzes):
-        required.append(f"{chapter.number}.{QUIZ}")
-    is_optional = chapter.number in INSIDE_ROUTE.numbers
-    # What has become optional since then only makes this list shorter.
-    earlier = [id_ for id_ in required if id_ in second_edition.required_ids(chapter.number)]
-    title = f"{chapter.number} {chapter.title}"
-    return Page(f"{chapter.slug}.html", title, required, is_optional, earlier)
+    ids = ids_of(chapter)
+    required = [id_ for id_ in ids if not is_optional(id_) and _runs_in_browser(id_)]
+    old_ids = second_edition.required_ids(chapter.number)
+    return Page(
+        address=f"{chapter.slug}.html",
+        title=f"{chapter.number} {chapter.title}",
+        required=required,
+        is_optional=chapter.number in INSIDE_ROUTE.numbers,
+        chapter=chapter.number,
+        earlier=[id_ for id_ in ids if id_ in old_ids and _runs_in_browser(id_)],
+    )
 
 
-def _runs_in_browser(id_: str, exercise: Exercise) -> bool:
-    # Predictions always do, and their work area takes long to make.
-    return isinstance(exercise, Predict) or bool(work_area_block(id_, exercise))
+@cache
+def _runs_in_browser(id_: str) -> bool:
+    exercise = exercise_or_none(id_)
+    # Quizzes and predictions always do, and a prediction's work area takes long to make.
+    if exercise is None or isinstance(exercise, Predict):
+        return True
+    return bool(work_area_block(id_, exercise))

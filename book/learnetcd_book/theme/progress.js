@@ -80,21 +80,19 @@ function isFinished(id) {
 /** A page does not wait for an exercise whose predecessor is finished. @param {string} id */
 const isSettled = (id) => isFinished(id) || isFinished(COURSE.predecessors[id] ?? id);
 
-/** @param {TrackedPage} page */
-const chapterOf = (page) => Number.parseInt(page.title, 10);
-
 /** On the first visit since version 0.20.0, note the chapters that were finished by then. */
 function keepEarlierChapters() {
   if (recall("finished-earlier") !== null) return;
   const finished = TRACKED_PAGES.filter(({ earlier }) => earlier.length && earlier.every(isSettled));
-  remember("finished-earlier", finished.map(chapterOf).join(" "));
+  remember("finished-earlier", finished.map(({ chapter }) => chapter).join(" "));
 }
 
 /** A chapter that was finished earlier does not wait for what it has gained. @param {TrackedPage} page */
 function isNothingLeft(page) {
+  if (page.required.every(isSettled)) return true;
   const here = (recall("finished-earlier") ?? "").split(" ").map(Number);
-  const wasFinished = [...here, ...(folder.states.finished_earlier ?? [])].includes(chapterOf(page));
-  return (wasFinished ? page.earlier : page.required).every(isSettled);
+  const wasFinished = [...here, ...(folder.states.finished_earlier ?? [])].includes(page.chapter);
+  return wasFinished && page.earlier.every(isSettled);
 }
 
 /** @param {TrackedPage | undefined} page */

@@ -59,6 +59,7 @@ interface TrackedPage {
   title: string;
   required: string[];
   is_optional: boolean;
+  chapter: number | null;
   earlier: string[];
 }
 declare const COURSE: {
