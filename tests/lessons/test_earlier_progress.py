@@ -17,6 +17,7 @@ from learnetcd_lessons.grading import folder, folder_merge, my_etcd
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.old_files import second_edition
 from learnetcd_lessons.terminal import messages
+from learnetcd_lessons.terminal.etcd_map import draw_map
 
 RELEASED = json.loads(Path(__file__).with_name("released_progress.json").read_text())
 PASSED = ExerciseResult(True, "")
@@ -57,6 +58,12 @@ def test_a_finished_main_path_stays_finished(tmp_path, gained):
 def test_a_chapter_that_was_unfinished_needs_what_it_has_gained(tmp_path, gained):
     released(tmp_path, lambda id_: id_ != "3.quiz").record("3.quiz", PASSED)
     assert gained in Progress.read(tmp_path).required_ids(chapter_by_number(3))
+
+
+def test_the_map_does_not_send_a_learner_back_to_a_finished_chapter(tmp_path):
+    progress = released(tmp_path, lambda id_: int(id_.partition(".")[0]) <= 6)
+    assert progress.next_id() == "7.5"
+    assert "▸ handle_append " in draw_map(progress)
 
 
 def test_a_new_folder_needs_everything(tmp_path, gained):

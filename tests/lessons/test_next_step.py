@@ -89,6 +89,17 @@ def test_a_learner_who_follows_the_course_keeps_its_order(home):
     assert order == [id_ for id_ in progress.ids() if id_ in order]
 
 
+def test_a_learner_who_skips_a_few_exercises_keeps_the_order_too(home):
+    progress = Progress(home)
+    for id_ in "1.quiz", "3.1", "4.quiz":
+        progress.skip(id_)
+    order = []
+    while id_ := progress.next_id():
+        order.append(id_)
+        progress.add_result(id_, PASSED)
+    assert order == [id_ for id_ in progress.ids() if id_ in order]
+
+
 def test_a_stage_of_the_raft_lab_leads_to_the_next_stage(home):
     progress = Progress(home)
     progress.add_result(parse_id("18.elections"), PASSED)

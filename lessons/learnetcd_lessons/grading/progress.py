@@ -299,10 +299,13 @@ class Progress:
         ]
 
     def follows_methods(self) -> bool:
-        """Whether the learner has solved more methods than other exercises."""
+        """Whether the learner, on the way to their last method, has ignored most other work."""
         methods = {chapter.id_of(each) for each, chapter in method_exercises().items()}
         solved = {id_ for id_, state in self.by_id.items() if state.done}
-        return self.builds_etcd() and len(solved & methods) > len(solved - methods)
+        ids = [id_ for chapter in MAIN_ROUTE.chapters() for id_ in self.required_ids(chapter)]
+        last = max(map(ids.index, solved & methods & set(ids)), default=0)
+        ignored = {id_ for id_ in ids[:last] if not self.is_done_or_skipped(id_)} - methods
+        return self.builds_etcd() and len(ignored) > len(solved - methods)
 
     def _has_done_alternative(self, chapter: Chapter) -> bool:
         """Whether another chapter has replaced this one, which the selected path does not list."""

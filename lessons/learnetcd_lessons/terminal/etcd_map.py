@@ -47,7 +47,8 @@ def _rows(progress: Progress) -> dict[Method, tuple[str, str]]:
     own = {finals[id_].qualified_name for id_ in finals if statuses[id_] in my_etcd.OWN_STATUSES}
     ahead: dict[str, int] = {}  # a method may take two exercises, and the first open one counts
     for exercise, chapter in method_exercises().items():
-        is_open = not progress.is_done_or_skipped(chapter.id_of(exercise))
+        id_ = chapter.id_of(exercise)
+        is_open = id_ in progress.required_ids(chapter) and not progress.is_done_or_skipped(id_)
         if is_open and exercise.qualified_name not in own:
             ahead.setdefault(exercise.qualified_name, chapter.number)
     names = [each.qualified_name for each in method_exercises()]  # in the order of the course
