@@ -453,7 +453,8 @@ whenever a majority is up, and write nothing. The follower's branch is already c
 are still in our term, and returns a dict of their replies once it has `n`. It returns early, with
 fewer, if the leader changes, and you must then start over. `raft.quorum` is the size of a majority
 of all members. `raft.log.term_at(index)` is the term of an entry, and `raft.term` is ours. To wait
-for a condition, `await self.member.stepped.wait()`, and then test it again.
+for a condition, `await self.member.stepped.wait()`, and then start over too, because you may no
+longer lead.
 """,
     hints=Hints(
         question="A leader's commit index can miss an acknowledged write for two reasons. What are "

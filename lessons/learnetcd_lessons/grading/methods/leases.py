@@ -1,5 +1,6 @@
 """Test `Clocks.expire`: in a cluster, which makes a film, and then with chosen times."""
 
+from collections.abc import Callable
 from importlib import import_module
 from pathlib import Path
 from typing import Any
@@ -7,14 +8,11 @@ from typing import Any
 from learnetcd.checks.tiny.endless_loops import reporting_endless_loops
 from learnetcd.tiny.v3.api import Grant, Put, Renew
 from learnetcd.tiny.v3.leases import MAX_REVOCATIONS
-from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, ScenarioFailedError, Script
 from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client, stored
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import S2, start_store
-from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import spread
-from learnetcd.tiny_stepper.runs.round_beats import RoundBeats
 from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.util.edits import register
 from learnetcd.util.text import count
@@ -22,7 +20,9 @@ from learnetcd.view_model.pictures import DATA
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.grading.methods.mistake import Mistake
+from learnetcd_lessons.grading.methods.scenes import fail, film_mistake
 
+METHOD = "expire"
 TTL_MS = 2000
 LATENESS_MS = 500
 """Several ticks."""
@@ -35,18 +35,18 @@ ONLY_THE_LOG = (
 
 def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
     """Test the `v3/leases.py` at this path. Only the filmed run may print."""
-    folder = path.parent.parent
-    sources = _lease_ends.configure(read_sources(folder, v3=True))
-    run = ProgramRun(sources, 1, _lease_ends.title)
-    run.draw()
-    outcome, reason, _ = Trial(_lease_ends, run).finish()
-    run.close()
-    if outcome != "passed":
-        return Mistake(reason, _lease_ends.title, RoundBeats(run, DATA).beats())
-    package = register(folder)
+    return (
+        _test_calls(path, _returns_ids)  # anything else would fail in our code, far from its cause
+        or film_mistake(_lease_ends, read_sources(path.parent.parent, v3=True))
+        or _test_calls(path, _two_leases, _revoked_by_its_client, _many_at_once)
+    )
+
+
+def _test_calls(path: Path, *tests: Callable[[_Leader], None]) -> Mistake | None:
+    package = register(path.parent.parent)
     try:
         with muted(), reporting_endless_loops(path):
-            for test in _two_leases, _revoked_by_its_client, _many_at_once:
+            for test in tests:
                 test(_Leader(package))
     except ScenarioFailedError as error:
         return Mistake(str(error))
@@ -69,13 +69,13 @@ def _lease_ends(driver: Driver) -> Script:
     yield from driver.run(LATENESS_MS, lambda: not stored(driver))
     if stored(driver):
         why = "Return the ID of each lease that has had no renewal for its TTL."
-        _fail(driver, "2.5 s after the renewal, the lease of 2 s still has not ended.", why)
-    driver.say("The time is up, and S1, the leader, deletes the key.", about="expire")
+        fail(driver, "2.5 s after the renewal, the lease of 2 s still has not ended.", why, METHOD)
+    driver.say("The time is up, and S1, the leader, deletes the key.", about=METHOD)
     yield from spread(driver)
     read = yield from Client(driver, "Bob", S2).get("owner")
     if read.value:
         caption = "S1 has deleted the key, but Bob's linearizable read at S2 still finds it."
-        _fail(driver, caption, ONLY_THE_LOG, about="range")
+        fail(driver, caption, ONLY_THE_LOG, about="range")
 
 
 def _wait(driver: Driver, ms: int, event: str) -> Script:
@@ -84,12 +84,8 @@ def _wait(driver: Driver, ms: int, event: str) -> Script:
     yield from driver.run(ms, lambda: not stored(driver))
     if not stored(driver):
         seconds = (driver.now_ms - start_ms) / 1000
-        _fail(driver, f"The lease of 2 s ends only {seconds:.1f} s after its {event}.", A_WHOLE_TTL)
-
-
-def _fail(driver: Driver, caption: str, why: str, about: str = "expire") -> None:
-    driver.say(caption, why=why, about=about, is_key=True)
-    raise ScenarioFailedError(f"{caption} {why}")
+        caption = f"The lease of 2 s ends only {seconds:.1f} s after its {event}."
+        fail(driver, caption, A_WHOLE_TTL, METHOD)
 
 
 class _Leader:
@@ -122,8 +118,6 @@ class _Leader:
         except KeyError as error:
             require(condition=False, problem=f"raises {error!r}.")
         require(self.store.snapshot() == before, f"changes the store. {ONLY_THE_LOG}")
-        is_list = isinstance(result, list | tuple | set)
-        require(is_list or (result is None and not overdue), f"returns {result!r}, not a list.")
         expired = [*(result or ())]
         require(
             len(expired) <= MAX_REVOCATIONS,
@@ -139,6 +133,15 @@ class _Leader:
         for lease in self.store.leases:
             is_kept = self.clocks.renewed_at.get(lease) == running[lease]
             require(is_kept, f"drops or changes the clock of lease {lease}, which still exists.")
+
+
+def _returns_ids(leader: _Leader) -> None:
+    leader.grant(1, ttl=5, now=100.0)
+    result = leader.clocks.expire(106.0) or []
+    if not isinstance(result, list | tuple | set) or not all(type(id_) is int for id_ in result):
+        raise ScenarioFailedError(
+            f"Lease 1 is overdue. `expire` should return a list of IDs, [1], and not {result!r}."
+        )
 
 
 def _two_leases(leader: _Leader) -> None:

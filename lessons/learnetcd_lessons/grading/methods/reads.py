@@ -3,26 +3,32 @@
 from pathlib import Path
 
 from learnetcd.tiny.v3.api import Put
-from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
 from learnetcd.tiny_stepper.frontends.scenarios.driver import Driver, ScenarioFailedError, Script
-from learnetcd.tiny_stepper.frontends.scenarios.scenario import Scenario, scene
+from learnetcd.tiny_stepper.frontends.scenarios.scenario import scene
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import Client
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.reads import (
     FIRST_WRITE,
     acknowledge_and_fail_over,
     start_read,
 )
-from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import S1, S2, S3, elect, start_store
+from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
+    S1,
+    S2,
+    S3,
+    elect,
+    start_store,
+    win_election,
+)
 from learnetcd.tiny_stepper.frontends.scenarios.trial import Trial
 from learnetcd.tiny_stepper.frontends.scenarios.v3.clients import Steps
 from learnetcd.tiny_stepper.narration.beats.moment import Command
-from learnetcd.tiny_stepper.runs.round_beats import RoundBeats
 from learnetcd.tiny_stepper.simulator.client import Request
-from learnetcd.tiny_stepper.simulator.loading.sources import Sources, read_sources
+from learnetcd.tiny_stepper.simulator.loading.sources import read_sources
 from learnetcd.view_model.pictures import REQUESTS
 from learnetcd_lessons.checks.breakpoints import muted
 from learnetcd_lessons.checks.exercise import Method
 from learnetcd_lessons.grading.methods.mistake import Mistake
+from learnetcd_lessons.grading.methods.scenes import fail, film_mistake
 
 PATIENCE_MS = 700
 """Long enough for a question to be asked again."""
@@ -46,25 +52,22 @@ TOO_EARLY = (
     "S2 has x=2 in its log, but had not committed an entry of its own term, so its commit index "
     "did not cover that write yet."
 )
+NO_LONGER_LEADS = (
+    "S2 became a follower while the read waited, and a follower's commit index may lag. Peers "
+    "confirm only the term, so test your role again after every wait."
+)
 
 
 def find_mistake(_exercise: Method, path: Path) -> Mistake | None:
     """Test the `v3/reads.py` at this path. Only the filmed run may print."""
     sources = read_sources(path.parent.parent, v3=True)
-    for test in _majority_is_up, _deposed, _new_leader, _late_reply, _two_of_five, _alone:
+    tests = _majority_is_up, _deposed, _new_leader, _late_reply, _brief_leader, _two_of_five, _alone
+    for test in tests:
         with muted():
             verdict = Trial.unwatched(test, sources).finish()
-        if verdict.outcome != "passed":
-            return _film(test, sources)
+        if verdict.outcome != "passed":  # only now is it worth drawing
+            return film_mistake(test, sources)
     return None
-
-
-def _film(test: Scenario, sources: Sources) -> Mistake:
-    run = ProgramRun(test.configure(sources), 1, test.title)
-    run.draw()
-    _, reason, _ = Trial(test, run).finish()
-    run.close()
-    return Mistake(reason, test.title, RoundBeats(run).beats())
 
 
 @scene("Reads with one member down", v3=True, hides=("stores",))
@@ -123,6 +126,29 @@ def _late_reply(driver: Driver) -> Script:
     _forbid_stale(driver, read, "2", OLD_REPLY)
 
 
+@scene("A leader that is deposed before its first commit", v3=True, picture=REQUESTS)
+def _brief_leader(driver: Driver) -> Script:
+    yield from start_store(driver, FIRST_WRITE)
+    yield from win_election(driver, S2)
+    for sender, receiver in (S2, S1), (S2, S3), (S3, S2):
+        yield Command("hold", sender, subject=receiver)
+    driver.say("x is 1. S2 wins an election, but its messages are then held.", about="count_vote")
+    yield from elect(driver, S3)
+    yield from Client(driver, "Ann", S3).call(Put("x", "2"))
+    driver.say("The others elect S3. Ann writes x=2 there, and gets her OK.")
+    read = yield from _read_in_vain(driver, S2, UNCONFIRMED.replace(S1, S2))
+    commit_index = driver[S2].commit_index
+    while driver[S2].commit_index == commit_index:
+        yield from driver.deliver(S3, S2)
+    driver.say("S2 follows S3, and commits its no-op. The entry with x=2 is still on its way.")
+    yield Command("release", S2, subject=S1)
+    yield from driver.run(0)
+    _forbid_stale(driver, read, "2", NO_LONGER_LEADS)
+    for sender, receiver in (S2, S3), (S3, S2):
+        yield Command("release", sender, subject=receiver)
+    yield from _finish(driver, read, "2", NO_LONGER_LEADS)
+
+
 @scene("A deposed leader with one follower", v3=True, picture=REQUESTS, size=5)
 def _two_of_five(driver: Driver) -> Script:
     yield from start_store(driver, FIRST_WRITE)
@@ -173,7 +199,7 @@ def _finish(driver: Driver, read: Request, expected: str, why: str) -> Script:
         caption = (
             f"Bob's read at {read.name} gets no value, although a majority is there to answer."
         )
-        _fail(driver, caption, RETURNS)
+        fail(driver, caption, RETURNS, METHOD)
     driver.say(f"Bob reads x={expected} from {read.name}.", about=METHOD)
 
 
@@ -181,11 +207,5 @@ def _forbid_stale(driver: Driver, read: Request, expected: str, why: str) -> Non
     response = driver.response(read)
     if response.state == "ok" and response.value != expected:
         found = f"the stale x={response.value}" if response.value else "no x"
-        _fail(
-            driver, f"Bob reads {found} from {read.name}, after x={expected} was acknowledged.", why
-        )
-
-
-def _fail(driver: Driver, caption: str, why: str) -> None:
-    driver.say(caption, why=why, about=METHOD, is_key=True)
-    raise ScenarioFailedError(f"{caption} {why}")
+        caption = f"Bob reads {found} from {read.name}, after x={expected} was acknowledged."
+        fail(driver, caption, why, METHOD)

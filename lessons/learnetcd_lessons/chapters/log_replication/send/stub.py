@@ -1,4 +1,4 @@
-from learnetcd.tiny.raft import AppendEntries, InstallSnapshot, Raft
+from learnetcd.tiny.raft import MAX_ENTRIES, AppendEntries, InstallSnapshot, Raft
 
 
 def send_append(self: Raft, peer: str) -> None:
