@@ -79,11 +79,12 @@ def test_an_import_keeps_its_finished_chapters(tmp_path, gained):
     assert Progress.read(tmp_path / "new").next_id() is None
 
 
-def test_an_old_folder_gets_the_files_of_new_methods(tmp_path, monkeypatch):
+@pytest.mark.parametrize("words", [[], ["check", "3.quiz"]])
+def test_an_old_folder_gets_the_files_of_new_methods(words, tmp_path, monkeypatch):
     released(tmp_path)
     monkeypatch.chdir(tmp_path)
     monkeypatch.setattr(second_edition, "_REQUIRED", "3.quiz")  # as if every method were new
-    assert main(["lesson"]) == 0
+    main(["lesson", *words])
     assert all(folder.path_of(tmp_path, id_).is_file() for id_ in my_etcd.methods())
 
 

@@ -141,7 +141,7 @@ def check(lessons_dir: Path, progress: Progress, id_: str, *, is_alone: bool = T
     has_debugged = is_alone and debug_in_terminal(lessons_dir, id_)
     if assigned_ids(lessons_dir, id_):
         return check_assignment(lessons_dir, progress, [id_]) == 0
-    add_late_files(lessons_dir, [id_])
+    add_late_files(lessons_dir, [id_, *my_etcd.methods()])  # the next step may name a new method
     verdict = grade(lessons_dir, id_)
     if has_debugged:
         verdict = without_breakpoint_note(verdict)

@@ -23,6 +23,7 @@ from learnetcd_lessons.content.chapter import (
     parse_id,
 )
 from learnetcd_lessons.grading import folder
+from learnetcd_lessons.grading.late_files import add_late_files
 from learnetcd_lessons.terminal.messages import walk_text
 from learnetcd_lessons.terminal.wrap import wrap_feedback
 
@@ -45,6 +46,7 @@ def run_film(args: Namespace) -> int:
         film = store_lab.film_first_failure()
         opening = [bool(beat.label) for beat in film.beats].index(True) if film else 0
     elif isinstance(exercise, Method):
+        add_late_files(lessons_dir, [id_])
         film, opening = _film_method(exercise, folder.path_of(lessons_dir, id_))
     else:
         film = _film_first_failure(lessons_dir, args.id)
