@@ -1,7 +1,8 @@
 """`learnetcd check client`: the search, its story, and its messages for mistakes."""
 
 import re
-from textwrap import indent
+from textwrap import dedent, indent
+from uuid import uuid4
 
 import pytest
 import trio
@@ -11,6 +12,7 @@ from learnetcd.recipes.demo.demos import DEMOS, read_use_file
 from learnetcd.recipes.system.definition import System, read_system
 from learnetcd.recipes.system.history import Fault
 from learnetcd.tiny_stepper.frontends.uses.search import FaultSearch
+from learnetcd.tiny_stepper.frontends.uses.simulation import Simulation, simulated_sources
 from tests.support.paths import ROOT
 from tests.tiny_stepper.reported_client_bugs import BUGS, GIVEN_FAULTS
 
@@ -167,3 +169,146 @@ def test_the_lock_of_chapter_15_has_two_bugs_which_its_solution_fixes(tmp_path):
     fence = re.search(r"only if `(.*?)`", section.partition("{fold}")[2])[1]
     path.write_text(code.replace("self.tokens.append", f"if {fence}: self.tokens.append"))
     assert check_client(path).held
+
+
+def one_run(tmp_path, text, *plan):
+    """The verdict and the story of a file under given faults."""
+    path = tmp_path / "mine.py"
+    path.write_text(f"import trio\n{dedent(text)}")
+    simulation = Simulation(read_system(path), plan, simulated_sources(None, 1), 1)
+    verdict = simulation.play()
+    return verdict, [event.text for event in simulation.runner.events if not event.is_routine]
+
+
+PRINTER = """
+    class Printer:
+        def __init__(self):
+            self.users = set()
+
+        async def add(self, name, method=None):
+            self.users.add(name)
+            await trio.sleep(1)
+            self.users.remove(name)
+
+    async def work(etcd, printer, name):
+        await trio.sleep(DELAY_S if name == "Bob" else 0)
+        names = set()
+        names.add(name)
+        await printer.add(name, method="laser")
+        print("is done")
+        print("leaves")
+
+    def guarantee(printer):
+        assert len(printer.users) < 2
+
+    PROGRAMS, OUTSIDE, DELAY_S = {"Ann": work, "Bob": work}, Printer, 2
+"""
+
+
+def test_calls_that_overlap_break_a_guarantee(tmp_path):
+    verdict, _ = one_run(tmp_path, PRINTER.replace("Printer, 2", "Printer, 0.5"))
+    assert verdict.held is False
+
+
+def test_the_outside_ends_a_call_whose_caller_is_dead(tmp_path):
+    verdict, story = one_run(tmp_path, PRINTER, Fault("kill", "Ann", "Ann calls", delay_s=0.5))
+    assert verdict.held
+    assert "Ann is done" not in story
+
+
+def test_a_paused_program_neither_prints_nor_ends(tmp_path):
+    _, story = one_run(tmp_path, PRINTER, Fault("pause", "Ann", "Ann is done", lasts_s=0.5))
+    assert story[story.index("Ann is paused") + 1].startswith("Ann resumes")
+    assert "Ann leaves" in story
+
+
+STORAGE = """
+    from learnetcd.recipes.system import fault_of
+
+    class Storage:
+        async def write(self):
+            pass
+
+    async def work(etcd, storage, name):
+        await storage.write()
+
+    async def final_guarantee(etcd, storage):
+        assert not fault_of("Ann")
+
+    PROGRAMS, OUTSIDE, SECONDS = {"Ann": work}, Storage, 2
+"""
+CUT = Fault("cut", "Ann", "Ann is about to call", lasts_s=0.5)
+
+
+def test_an_error_that_the_outside_raises_on_purpose_is_no_bug(tmp_path):
+    verdict, story = one_run(tmp_path, STORAGE.replace("pass", "raise ValueError('stale')"), CUT)
+    assert verdict.held
+    assert "Ann exits with ValueError: stale, and is restarted" in story
+
+
+def test_a_program_cannot_hide_a_bug_of_the_outside(tmp_path):
+    catching = "try: await storage.write()\n        except Exception: return"
+    with pytest.raises(UserError, match="line 7: NameError"):
+        one_run(
+            tmp_path, STORAGE.replace("pass", "typo").replace("await storage.write()", catching)
+        )
+
+
+def test_a_cut_does_not_outlive_its_time_or_its_program(tmp_path):
+    assert one_run(tmp_path, STORAGE, CUT)[0].held
+    kill = Fault("kill", "Ann", "Ann is cut off", lasts_s=1)
+    assert "Ann can reach etcd again" in one_run(tmp_path, STORAGE, CUT, kill)[1]
+
+
+@pytest.mark.parametrize(
+    ("check", "message"),
+    [
+        ("await trio.sleep_forever()", "line 12: this still waits"),
+        ("await etcd.get('x', revision=99)", "line 13: .*future revision"),
+    ],
+)
+def test_a_final_guarantee_that_cannot_end_is_a_mistake(tmp_path, check, message):
+    with pytest.raises(UserError, match=message):
+        one_run(tmp_path, STORAGE.replace('assert not fault_of("Ann")', check))
+
+
+def test_a_fault_strikes_at_a_call_with_a_random_argument():
+    class Bank:
+        def __init__(self):
+            self.ids = []
+
+        async def pay(self, id_):
+            self.ids.append(id_)
+
+    async def work(etcd, bank, name):
+        await bank.pay(uuid4())
+
+    def guarantee(bank):
+        assert len(bank.ids) == 1
+
+    names = {"PROGRAMS": {"Ann": work}, "OUTSIDE": Bank, "guarantee": guarantee}
+    assert "Ann is killed" in str(check_client(names | {"FAULTS": ["kill"]}, runs=5))
+
+
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [
+        ("self.sent = []", "self.sent = sent"),
+        ("def __init__(self) -> None:", "sent = []\n    def f(self):"),
+    ],
+)
+def test_a_notebooks_state_cannot_pass_from_one_run_to_the_next(tmp_path, old, new):
+    path = tmp_path / "cell.py"
+    path.write_text(CRON.replace("self.sent: list[int]", "self.sent").replace(old, new))
+    names = {"sent": []}
+    exec(compile(path.read_text(), path, "exec"), names)
+    with pytest.raises(UserError, match="A run has changed `sent`"):
+        check_client(names)
+
+
+def test_a_neighboring_module_is_imported_afresh_for_each_run(tmp_path):
+    (tmp_path / "ledger.py").write_text("SENT = []")
+    system = read_system(
+        edited(tmp_path, "import trio\n", "import trio\nfrom ledger import SENT\n")
+    )
+    assert system.execute()["SENT"] is not system.execute()["SENT"]

@@ -15,7 +15,8 @@
 `learnetcd demo` runs those of `recipes.uses` on real members. All use the same runner.
 
 Modules, in reading order: `definition` (reads a file), `mistakes` (what a file may get wrong),
-`history` (faults, events and verdicts), `process` (one program), `runner`.
+`history` (faults, events and verdicts), `process` (one program), `outside` (its calls),
+`verdicts` (what an exception means), `runner`.
 """
 
 from learnetcd.recipes.system.runner import fault_of

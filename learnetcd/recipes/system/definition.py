@@ -2,10 +2,10 @@
 
 import linecache
 import sys
-from collections.abc import Awaitable, Callable, Mapping
-from inspect import getdoc, isclass, iscoroutinefunction, isfunction, signature
+from collections.abc import Awaitable, Callable, Collection, Mapping
+from inspect import getdoc, isclass, iscode, iscoroutinefunction, isfunction, signature
 from pathlib import Path
-from types import FunctionType, ModuleType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 from learnetcd.errors import UserError, unknown_name_error
@@ -89,7 +89,7 @@ def read_system(path: Path, **settings: object) -> System:
     def execute() -> Names:
         module = sys.modules[MODULE] = ModuleType(MODULE)
         module.__file__ = file
-        folder = str(Path(file).parent)
+        folder, imported = str(Path(file).parent), set(sys.modules)
         sys.path.append(folder)  # as the last, so that a `queue.py` does not hide Python's
         try:
             with LoopGuard([file], IMPORT_ITERATIONS):
@@ -98,10 +98,49 @@ def read_system(path: Path, **settings: object) -> System:
             raise mistake_for(error, {file: text}) from None
         finally:
             sys.path.remove(folder)
+            for name in sys.modules.keys() - imported:  # the next run imports its neighbors afresh
+                if getattr(sys.modules[name], "__file__", "") == str(Path(folder, f"{name}.py")):
+                    del sys.modules[name]
         vars(module).update(settings)
         return vars(module)
 
     return System(path.name, execute, {file: text})
+
+
+def system_of(names: Names) -> System:
+    """A notebook's globals cannot be executed again, so no run may change them."""
+    before = _variables(names)
+
+    def execute() -> Names:
+        for name, value in _variables(names).items():
+            if before.get(name) != value:
+                raise UserError(
+                    f"A run has changed `{name}`, which the next would inherit. Keep it in a local "
+                    "variable, or create it in the `__init__` of OUTSIDE."
+                )
+        return names
+
+    return System("Your code", execute, {})
+
+
+def _variables(names: Names) -> dict[str, str]:
+    """The plain values among the outside's class attributes, and the globals that code uses."""
+    outside = names.get("OUTSIDE")
+    attributes = vars(outside) if isclass(outside) else {}
+    functions = [one for one in (*names.values(), *attributes.values()) if isfunction(one)]
+    used = {
+        name for one in functions if one.__globals__ is names for name in _names_in(one.__code__)
+    }
+    values = {name: names[name] for name in used & names.keys()} | dict(attributes)
+    return {
+        name: repr(value)
+        for name, value in values.items()
+        if isinstance(value, Collection | float | int | None) and not name.startswith("__")
+    }
+
+
+def _names_in(code: CodeType) -> set[str]:
+    return set(code.co_names).union(*(_names_in(one) for one in code.co_consts if iscode(one)))
 
 
 def _check_function(

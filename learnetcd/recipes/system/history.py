@@ -1,5 +1,6 @@
 """What goes into a run of a system, and what comes out: faults, events and a verdict."""
 
+import re
 from dataclasses import dataclass
 from math import inf
 from typing import Literal, NamedTuple
@@ -54,6 +55,8 @@ class Event:
     is_routine: bool = False
     """A fault can strike here, but a story leaves it out."""
     is_write: bool = False
+    intent: str = ""
+    """What its actor is about to do, if it is a `request` or a `call`."""
     fault: Fault | None = None
     time_s: float = 0
     place: Place | None = None
@@ -62,6 +65,18 @@ class Event:
     def action(self) -> str:
         """The text without the actor's name."""
         return self.text.removeprefix(f"{self.actor} ")
+
+    @property
+    def opening(self) -> str:
+        """How the text begins in every run, even if a key or an argument is random."""
+        if self.kind in ("response", "print"):
+            return f"{self.actor} {self.action.partition(' ')[0]}"
+        return re.split(r"[(,]", self.text)[0]
+
+
+def about_to(kind: Kind, name: str, intent: str, label: str = "") -> Event:
+    """The last moment at which a fault can prevent a request or a call."""
+    return Event(kind, name, f"{name} is about to {intent}", label, is_routine=True, intent=intent)
 
 
 @dataclass(frozen=True, slots=True)

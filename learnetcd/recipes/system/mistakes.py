@@ -5,7 +5,7 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import reduce
-from inspect import iscoroutinefunction
+from inspect import iscoroutinefunction, signature
 from pathlib import Path
 from types import FunctionType
 
@@ -62,11 +62,23 @@ def mistake_for(error: BaseException, texts: Texts) -> UserError:
     return mistake(place_of(error, texts), texts, problem)
 
 
+def is_raised(error: BaseException, texts: Texts) -> bool:
+    """Whether an exception comes from a `raise` statement of a system's own code."""
+    place = place_of(error, texts)
+    if place is None or not isinstance(error, Exception):
+        return False
+    nodes = _nodes_in_functions(texts[place.path])
+    return any(isinstance(node, ast.Raise) and node.lineno == place.line for node in nodes)
+
+
 def check_source(
     functions: Sequence[FunctionType], guarantees: Mapping[str, FunctionType], texts: Texts
 ) -> None:
     """Raise `UserError` for a mistake that shows without a run."""
-    methods = {one.__name__ for one in functions if iscoroutinefunction(one)}
+    coroutines = [one for one in functions if iscoroutinefunction(one)]
+    # The outside is one of the first two parameters. A set's `add` is not the outside's.
+    owners = {name for one in coroutines for name in list(signature(one).parameters)[:2]}
+    methods = {(owner, one.__name__) for owner in owners for one in coroutines}
     for function in {one.__code__.co_filename: one for one in functions}.values():
         path = function.__code__.co_filename
         for node in _nodes_in_functions(texts[path]):
@@ -98,7 +110,7 @@ def _can_fail(node: ast.AST) -> bool:
             return not value
         case ast.Assert(test=ast.Tuple()) | ast.Expr(ast.Call(func=ast.Name("print"))):
             return False
-        case ast.Assert() | ast.Raise() | ast.Expr(ast.Call(func=ast.Name()) | ast.Await()):
+        case ast.Assert() | ast.Raise() | ast.Expr(ast.Call() | ast.Await()):
             return True
     return False
 
@@ -113,11 +125,12 @@ def _nodes_in_functions(text: str) -> Iterator[ast.stmt | ast.expr]:
             yield from (one for one in ast.walk(function) if isinstance(one, ast.stmt | ast.expr))
 
 
-def _problem_of(node: ast.AST, names: Mapping[str, object], methods: set[str]) -> str:
+def _problem_of(node: ast.AST, names: Mapping[str, object], methods: set[tuple[str, str]]) -> str:
     match node:
-        case ast.Expr(ast.Call(func=ast.Attribute(ast.Name(owner), method))) if (
-            method in methods or owner == "etcd" or (owner, method) == ("trio", "sleep")
-        ):
+        case ast.Expr(ast.Call(func=ast.Attribute(ast.Name(owner), method))) if owner == "etcd" or (
+            owner,
+            method,
+        ) in {*methods, ("trio", "sleep")}:
             return "nothing happens without `await` before this call."
         case ast.Call(func=ast.Name() | ast.Attribute() as called):
             first, *attributes = ast.unparse(called).split(".")

@@ -12,6 +12,8 @@ import trio
 from learnetcd.hooks.freezer import Freezer
 
 current_process: ContextVar[Process | None] = ContextVar("current_process", default=None)
+is_in_outside = ContextVar("is_in_outside", default=False)
+"""Whether a process's task runs a method of the outside, which no fault of the process stops."""
 
 
 class Connection(Protocol):
@@ -33,12 +35,22 @@ class Process:
         self.has_returned = False
         self.unfinished_line = ""
         """What it has printed since its last newline."""
+        self.held_lines: list[str] = []
+        """What it has printed between being frozen and its next `await`."""
         self._freezer: Freezer | None = None
+
+    @property
+    def is_frozen(self) -> bool:
+        """Whether it is paused or dead."""
+        return self._freezer is not None
 
     def freeze(self) -> None:
         """Stop all its tasks at their next `await`."""
         if self._freezer is None:
-            self._freezer = Freezer(lambda task: task.context.get(current_process) is self)
+            self._freezer = Freezer(self._runs_in)
+
+    def _runs_in(self, task: trio.lowlevel.Task) -> bool:
+        return task.context.get(current_process) is self and not task.context.get(is_in_outside)
 
     def thaw(self) -> None:
         """Let them continue."""
@@ -49,7 +61,7 @@ class Process:
     async def proceed(self) -> None:
         """Let a fault strike at the last moment, when not even a cancellation can stop the task."""
         await trio.lowlevel.cancel_shielded_checkpoint()
-        while self._freezer:  # it was frozen when this task was about to run
+        while self.is_frozen:  # it was frozen when this task was about to run
             await trio.lowlevel.cancel_shielded_checkpoint()
 
     def frame(self, paths: Collection[str]) -> FrameType | None:

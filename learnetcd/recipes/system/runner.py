@@ -9,37 +9,38 @@ A program that exits with an error is restarted, like any service. The run ends 
 fails, when all programs have returned, or when no fault has begun or ended for `SECONDS`.
 """
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Sequence
 from contextlib import redirect_stdout
 from contextvars import ContextVar
 from dataclasses import replace
-from functools import partial
-from inspect import iscoroutinefunction
 from math import inf
-from traceback import walk_tb
 from types import FrameType
 from typing import Any, Protocol
 
 import trio
 
 from learnetcd.client import ClientError
-from learnetcd.errors import UserError, unwrap_exception_group
+from learnetcd.errors import RequestRejectedError, UserError, unwrap_exception_group
 from learnetcd.recipes.system.definition import System
 from learnetcd.recipes.system.history import ENDINGS, Event, Fault, Place, Verb, Verdict
-from learnetcd.recipes.system.mistakes import mistake, mistake_for, place_of, quote
+from learnetcd.recipes.system.mistakes import mistake, mistake_for
+from learnetcd.recipes.system.outside import OutsideProxy
 from learnetcd.recipes.system.process import Connection, Process, ProcessOutput, current_process
+from learnetcd.recipes.system.verdicts import blamed_frames, describe, is_fatal, judge
 from learnetcd.util.blame import EndlessLoop, error_text
 from learnetcd.util.text import printable
 
 STAGGER_S = 0.001
 RESTART_S = 0.5
-MAX_VALUE_LENGTH = 50
 MAX_EVENTS = 2000
 CHECKER = "the guarantee"
-BUGS = (TypeError, NameError, AttributeError, LookupError, ValueError, ArithmeticError)
-"""No restart would cure these."""
+NEVER_EXPECTED = (AssertionError, NameError, AttributeError, TypeError)
+"""Unlike a `KeyError`, say, these are no response of the outside."""
+FINAL_LIMIT_S = 60
+"""How long a final guarantee may wait."""
 CONDITIONS: dict[Verb, str] = {"kill": "dead", "pause": "paused", "cut": "cut off"}
 """The most severe comes first."""
+_TEMPORARY: tuple[Verb, ...] = ("pause", "cut")
 WORDS: dict[Verb, tuple[str, str]] = {
     "kill": ("is killed", "killed"),
     "pause": ("is paused", "paused"),
@@ -106,17 +107,17 @@ class Runner:
     async def run(self) -> Verdict:
         """Return the verdict, or raise `UserError` for a mistake in the system's code."""
         try:
-            self._outside = self._names["OUTSIDE"]()
+            self.outside = self._names["OUTSIDE"]()
         except Exception as error:  # a user's code may raise anything
             raise mistake_for(error, self.system.texts) from None
         output: Any = ProcessOutput(self._note_print)
         with current_runner.set(self), redirect_stdout(output):
-            async with trio.open_nursery() as self._nursery:
+            async with trio.open_nursery() as self.nursery:
                 try:
                     await self._play()
                 finally:
                     self.is_over = True
-                    self._nursery.cancel_scope.cancel()
+                    self.nursery.cancel_scope.cancel()
                     for process in self._all_processes:
                         process.thaw()
         assert self.outcome
@@ -139,7 +140,7 @@ class Runner:
             self._blame(violation, self.system.promise("guarantee"))
         if not self.outcome and "final_guarantee" in self.system.guarantees:
             await self._check_finally()
-        self.end(Verdict(True, self.system.promise(), self._summary()))
+        self.end(Verdict(True, self.system.promise(), describe(self.outside)))
         verdict = self.outcome if isinstance(self.outcome, Verdict) else None
         self._site.finish(verdict, self._blamed)
 
@@ -149,6 +150,11 @@ class Runner:
         self.is_over = True
         self._waiting.cancel()
 
+    def outlast(self, seconds: float) -> None:
+        """Go on for at least this long, from the start and after each fault."""
+        self.seconds = max(self.seconds, seconds)
+        self._waiting.deadline = max(self._waiting.deadline, self._began + seconds)
+
     # -- programs ---------------------------------------------------------------------------------
 
     def _start(self, name: str) -> None:
@@ -157,92 +163,60 @@ class Runner:
         if "cut" in self.faults[name]:
             process.connection.disturb("cut")
         with current_runner.set(self), current_process.set(process):
-            self._nursery.start_soon(self._supervise, process)
+            self.nursery.start_soon(self._supervise, process)
 
     async def _supervise(self, process: Process) -> None:
         name = process.name
         process.task = trio.lowlevel.current_task()
-        outside = _Outside(self._outside, partial(self._call, process))
+        outside = OutsideProxy(self, process)
         # Simultaneous requests would be served in an order that depends on the cluster.
         await trio.sleep(STAGGER_S * self.system.programs.index(name))
         while not self.is_over:
             try:
                 await self._names["PROGRAMS"][name](process.connection.client, outside, name)
             except* (Exception, SystemExit, EndlessLoop) as errors:
-                error = unwrap_exception_group(errors)
-                if isinstance(error, (*BUGS, AssertionError, EndlessLoop, UserError)):
-                    self._blame(error, f"{name} runs without a bug")
-                text = f"{name} exits with {error_text(error)}, and is restarted"
-                event = Event("exit", name, text, "restarts", has_failed=True)
-                self.emit(event, [one for one in _frames(error) if self._is_own(one)][:1])
+                await process.proceed()
+                self._note_failure(name, unwrap_exception_group(errors))
             else:
-                process.has_returned = True
-                self.emit(Event("exit", name, f"{name} has finished", is_routine=True))
-                if all(one.has_returned for one in self.processes.values()):
-                    self._waiting.cancel()
+                await process.proceed()
+                self._note_return(process)
                 return
             await trio.sleep(RESTART_S)
 
-    async def _call(
-        self,
-        process: Process,
-        method: Callable[..., Awaitable[Any]],
-        *args: object,
-        **named: object,
-    ) -> object:
-        """Call the outside on a program's behalf."""
-        name = process.name
-        arguments = [*map(repr, args), *(f"{key}={value!r}" for key, value in named.items())]
-        call = f"{self.system.outside}.{method.__name__}({_cut(', '.join(arguments))})"
-        brief = [str(value) for value in (*args, *named.values()) if value != name]
-        label = " ".join([method.__name__, *brief])
-        await trio.lowlevel.checkpoint_if_cancelled()
-        self.emit(Event("call", name, f"{name} is about to call {call}", is_routine=True))
-        await process.proceed()
-        event = Event("result", name, f"{name} calls {call}", label, "done")
-        coroutine: Any = method(*args, **named)
-        frame = coroutine.cr_frame
-        try:
-            result = await coroutine
-        except Exception as error:
-            text = f"{event.text}, which raises {error_text(error)}"
-            await self._report(replace(event, text=text, outcome="rejected"), frame, error)
-            raise
-        if result is not None:
-            text = f"{event.text}, which returns {_cut(repr(result))}"
-            event = replace(event, text=text, outcome=str(result))
-        await self._report(event, frame, None)
-        return result
+    def _note_failure(self, name: str, error: BaseException) -> None:
+        if is_fatal(error, self.system.texts):
+            self._blame(error, f"{name} runs without a bug")
+        text = f"{name} exits with {error_text(error)}, and is restarted"
+        event = Event("exit", name, text, "restarts", has_failed=True)
+        self.emit(event, blamed_frames(error, self.system.texts))
 
-    async def _report(self, event: Event, frame: FrameType, error: Exception | None) -> None:
-        """Report a call's result, and check the guarantee."""
-        is_assertion = isinstance(error, AssertionError)
-        violation = error if is_assertion else self._violation()
-        if violation:
-            self._told.clear()
-        self.emit(replace(event, has_failed=error is not None), [frame])
-        if violation:
-            promise = f"{self.system.outside}'s assertions hold"
-            self._blame(violation, promise if is_assertion else self.system.promise("guarantee"))
-        await self.processes[event.actor].proceed()
+    def _note_return(self, process: Process) -> None:
+        process.has_returned = True
+        self.faults[process.name].clear()  # a cut is no excuse for a program that has given up
+        self.emit(Event("exit", process.name, f"{process.name} has finished", is_routine=True))
+        if all(one.has_returned for one in self.processes.values()):
+            self._waiting.cancel()
 
     def _note_print(self, process: Process, line: str) -> None:
+        if process.is_frozen:
+            process.held_lines.append(line)
+            return
         name = process.name
         line = line.removeprefix(name).lstrip(": ").removesuffix(".")
         text = f"{name} {line}" if line[:1].islower() else f"{name} prints {line!r}"
-        if "kill" not in self.faults[name]:
-            self.emit(Event("print", name, text, line.rpartition(": ")[2]))
+        self.emit(Event("print", name, text, line.rpartition(": ")[2]))
 
-    def emit(self, event: Event, callees: Sequence[FrameType] = ()) -> None:
-        """Record an event, and cause the faults that have waited for it."""
+    def emit(self, event: Event, calls: Sequence[FrameType | None] = ()) -> None:
+        """Record an event, at these calls or its program's line. Cause the faults that wait."""
         if self.is_over:
             return
         if event.kind in ("fault", "expiry", "election"):
             self._told.clear()
         texts = self.system.texts
         process = self.processes.get(event.actor)
-        frame = process.frame(texts) if process and event.kind != "expiry" else None
-        frames = [one for one in (frame, *callees) if one and self._is_own(one)]
+        if process and not calls and event.kind != "expiry":
+            calls = [process.frame(texts)]
+        frames = [one for one in calls if one and one.f_code.co_filename in texts]
         event = replace(
             event,
             text=printable(event.text),
@@ -276,7 +250,7 @@ class Runner:
         self._waiting.deadline = max(self._waiting.deadline, ends_at)
         if fault.delay_s:
             with current_process.set(None):
-                self._nursery.start_soon(strike_later)
+                self.nursery.start_soon(strike_later)
         else:
             self._strike(fault, cause)
 
@@ -291,12 +265,14 @@ class Runner:
             event = self._site.disturb(fault.verb, fault.target)
         if event is None:
             return
-        if cause and cause.actor == event.actor and " is about to " in cause.text:
-            action = cause.text.partition(" is about to ")[2]
-            event = replace(event, text=f"{event.text} when about to {action}")
+        if cause and cause.actor == event.actor and cause.intent:
+            event = replace(event, text=f"{event.text} when about to {cause.intent}")
         if fault.lasts_s < inf:
             self._schedule(Fault(ENDINGS[fault.verb], event.actor, "", delay_s=fault.lasts_s))
         self.emit(replace(event, fault=fault))
+        process = self.processes.get(fault.target)
+        while process and process.held_lines and not process.is_frozen:
+            self._note_print(process, process.held_lines.pop(0))
 
     def fault_of(self, name: str) -> str:
         """A program's most severe fault, or ""."""
@@ -313,7 +289,8 @@ class Runner:
 
     def _disturb(self, verb: Verb, process: Process) -> Event | None:
         name, faults = process.name, self.faults[process.name]
-        if verb not in (*self.possible_verbs(name), "lose"):
+        is_healing = verb == "heal" and "cut" in faults  # a cut also ends while its program is dead
+        if not (verb in self.possible_verbs(name) or verb == "lose" or is_healing):
             return None
         text, label = WORDS[verb]
         if verb == "resume" and "kill" in faults:
@@ -333,78 +310,57 @@ class Runner:
 
     # -- guarantees -------------------------------------------------------------------------------
 
+    def report_call(
+        self, event: Event, calls: Sequence[FrameType | None], error: Exception | None = None
+    ) -> None:
+        """Record what a call of the outside has done, and check the guarantee."""
+        failure: BaseException | None
+        # A program might catch the outside's own failure, and thus hide it.
+        if isinstance(error, NEVER_EXPECTED) and is_fatal(error, self.system.texts):
+            failure, promise = error, f"{self.system.outside} runs without a failure"
+        else:
+            failure, promise = self._violation(), ""
+        if failure:
+            self._told.clear()
+        self.emit(event, calls)
+        if failure:
+            self._blame(failure, promise or self.system.promise("guarantee"))
+
     def _violation(self) -> BaseException | None:
         try:
             if "guarantee" in self.system.guarantees and not self.outcome:
-                self._names["guarantee"](self._outside)
+                with current_process.set(None):  # what it prints is not a program's
+                    self._names["guarantee"](self.outside)
         except (Exception, EndlessLoop) as error:  # a user's code may raise anything
             return error
         return None
 
     async def _check_finally(self) -> None:
         promise = self.system.promise("final_guarantee")
-        try:
-            if self._site.is_available():
-                client = self._site.connect(CHECKER).client
-                await self._names["final_guarantee"](client, self._outside)
-                return
-        except ClientError:
-            pass
-        except (Exception, EndlessLoop) as error:  # a user's code may raise anything
-            self._blame(error, promise, is_final=True)
-        self.end(Verdict(None, promise, "etcd is not available"))
+        unchecked = Verdict(None, promise, "etcd is not available")
+        if not self._site.is_available():
+            self.end(unchecked)
+            return
+        client = self._site.connect(CHECKER).client
+        with trio.move_on_after(FINAL_LIMIT_S) as limit:
+            try:
+                await self._names["final_guarantee"](client, self.outside)
+            except* (Exception, EndlessLoop) as errors:  # a user's code may raise anything
+                error = unwrap_exception_group(errors)
+                if isinstance(error, ClientError) and not isinstance(error, RequestRejectedError):
+                    self.end(unchecked)
+                self._blame(error, promise, is_final=True)
+        if limit.cancelled_caught:
+            code = self.system.guarantees["final_guarantee"].__code__
+            problem = f"this still waits after {FINAL_LIMIT_S} s, but the programs have stopped."
+            self.end(
+                mistake(Place(code.co_filename, code.co_firstlineno), self.system.texts, problem)
+            )
 
     def _blame(self, error: BaseException, promise: str, *, is_final: bool = False) -> None:
-        """A failed assertion breaks a guarantee, and so does a bug that only a fault reveals."""
         if self.outcome or (self.is_over and current_process.get()):
             return
         texts = self.system.texts
-        place = place_of(error, texts)
-        if isinstance(error, AssertionError):
-            failed = f"`{quote(place, texts)}` fails" if place else "An assertion fails"
-            observed = str(error).partition("\n")[0].removesuffix(".") or failed
-        elif isinstance(error, BUGS) and any(event.fault for event in self.events):
-            observed = f"It fails with {error_text(error)}"
-        else:
-            self.end(mistake_for(error, texts))
-            return
-        self._blamed = [frame for frame in _frames(error) if self._is_own(frame)][:1]
-        self.end(Verdict(False, promise, printable(observed), place, is_final))
-
-    def _is_own(self, frame: FrameType) -> bool:
-        return frame.f_code.co_filename in self.system.texts
-
-    def _summary(self) -> str:
-        """The outside's own words, if it has a `__str__`."""
-        if str(self._outside) == object.__repr__(self._outside):
-            return "No assertion has failed"
-        return printable(str(self._outside))
-
-
-_TEMPORARY: tuple[Verb, ...] = ("pause", "cut")
-
-
-def _cut(text: str) -> str:
-    return text if len(text) <= MAX_VALUE_LENGTH else f"{text[: MAX_VALUE_LENGTH - 1]}…"
-
-
-def _frames(error: BaseException) -> list[FrameType]:
-    """The calls that an exception has left, innermost first."""
-    return [frame for frame, _ in walk_tb(error.__traceback__)][::-1]
-
-
-class _Outside:
-    """The outside as a program sees it: only its async methods."""
-
-    def __init__(self, outside: object, call: Callable[..., Awaitable[object]]) -> None:
-        self.__outside = outside
-        self.__call = call
-
-    def __getattr__(self, name: str) -> object:
-        method = getattr(self.__outside, name)
-        if not iscoroutinefunction(method):
-            raise UserError(
-                f"a program reaches {type(self.__outside).__name__} only by awaiting one of its "
-                f"`async def` methods, so that a fault can come first. `{name}` is not one."
-            )
-        return partial(self.__call, method)
+        follows_fault = any(event.fault for event in self.events)
+        self._blamed = blamed_frames(error, texts)
+        self.end(judge(error, promise, texts, follows_fault=follows_fault, is_final=is_final))

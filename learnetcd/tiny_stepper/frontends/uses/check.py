@@ -2,13 +2,14 @@
 
 from collections.abc import Iterator, Mapping
 from functools import cached_property
+from math import inf
 from pathlib import Path
 from textwrap import indent
 from typing import TYPE_CHECKING
 
 from learnetcd.errors import UserError
 from learnetcd.hooks import arguments, notebook
-from learnetcd.recipes.system.definition import Names, System, read_system
+from learnetcd.recipes.system.definition import Names, read_system, system_of
 from learnetcd.recipes.system.mistakes import quote
 from learnetcd.tiny_stepper.frontends.uses.search import RUNS, FaultSearch
 from learnetcd.util.text import count, user_path
@@ -39,7 +40,7 @@ class ClientReport:
         search = self._search
         system, verdict = search.system, search.result.verdict
         if self.held:
-            return f"KEPT in {count(search.runs, 'run')} with faults: {system.promise()}."
+            return f"KEPT in {count(search.runs, 'run')}: {system.promise()}."
         faults = len(search.result.plan)
         cause = f"{count(faults, 'fault')} {'is' if faults == 1 else 'are'} enough"
         lines = [f"BROKEN: {verdict.guarantee}."]
@@ -69,7 +70,7 @@ class ClientReport:
         result, system = self._search.result, self._search.system
         if not result.verdict.is_final or "fault_of" in "".join(system.texts.values()):
             return []
-        return [one.target for one in result.plan if one.verb == "kill" and one.lasts_s > 3600]
+        return [one.target for one in result.plan if one.verb == "kill" and one.lasts_s == inf]
 
     @cached_property
     def film(self) -> CellFilm:
@@ -100,7 +101,7 @@ def check_client(
     if isinstance(source, str | Path):
         system = read_system(user_path(str(source)))
     elif isinstance(source, Mapping):
-        system = System("Your code", lambda: source, {})
+        system = system_of(source)
     else:
         raise UserError(f"Expected a file's name or globals(), but found {source!r}.")
     runs = arguments.whole_number("runs", runs, low=1)

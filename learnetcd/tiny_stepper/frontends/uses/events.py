@@ -3,7 +3,7 @@
 import re
 from collections.abc import Sequence
 
-from learnetcd.recipes.system.history import Event, Verb
+from learnetcd.recipes.system.history import Event, Verb, about_to
 from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_labels import text_of
 from learnetcd.tiny_stepper.simulator.client import Request
@@ -33,7 +33,7 @@ RANDOM_OR_PADDING = re.compile(r"\b0{4,}(?=\d)|(?P<id>\b(?=\d*[a-f])[0-9a-f]{8,}
 def request_event(name: str, path: str) -> Event:
     """A program is about to send a request."""
     action, label = REQUESTS[path.rpartition("/")[2]]
-    return Event("request", name, f"{name} is about to {action}", label, is_routine=True)
+    return about_to("request", name, action, label)
 
 
 def silence_event(name: str, path: str) -> Event:

@@ -8,6 +8,7 @@ A run is determined by its faults. It is played to its end at once, and again fo
 """
 
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,7 +18,7 @@ from learnetcd.recipes.system.definition import System
 from learnetcd.tiny.raft import Log
 from learnetcd.tiny_stepper.drawing.frames.drawing import Animation
 from learnetcd.tiny_stepper.frontends.api.run import ProgramRun
-from learnetcd.tiny_stepper.frontends.uses.search import FaultSearch, Plan
+from learnetcd.tiny_stepper.frontends.uses.search import PATIENCE, FaultSearch, Plan
 from learnetcd.tiny_stepper.frontends.uses.simulation import simulated_sources
 from learnetcd.tiny_stepper.frontends.uses.steps import Narration, UseFault, UseStep
 from learnetcd.view_model.code import CodeView
@@ -110,8 +111,13 @@ class SystemRun(Film):
         self.seek(number + 1)
 
     def _play(self, system: System, own: Plan) -> None:
-        narration = Narration(system, (*own, *self._plan), self.sources, self.seed, self.use)
-        narration.play()
+        narrate = partial(Narration, system, (*own, *self._plan), self.sources, self.seed, self.use)
+        narration = narrate()
+        if narration.play().is_final and not self.use:  # it must agree with the search
+            patient = narrate()
+            patient.runner.seconds = PATIENCE * narration.runner.seconds
+            if patient.play().held:
+                narration = patient
         moments = []
         for step, beat in zip(narration.steps, _beats(narration.steps), strict=True):
             cause = step.cause

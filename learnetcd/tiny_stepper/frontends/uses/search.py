@@ -71,7 +71,7 @@ class FaultSearch:
         self._has_called = False
 
     def run(self, suspect: Plan = ()) -> Iterator[None]:
-        """FaultSearch, beginning with any plan that is given. Raise `UserError` for a mistake."""
+        """Search, beginning with any plan that is given. Raise `UserError` for a mistake."""
         attempt = self.result = self._try(())
         if attempt.verdict.held is None:
             raise UserError(f"{attempt.verdict.observed}.")
@@ -105,6 +105,8 @@ class FaultSearch:
             self.system.seconds, self._longest_ttl_s + HANDOVER_S
         )
         verdict = simulation.play()
+        if simulation.has_stopped:  # the runs that are left would prove nothing
+            raise UserError(f"{verdict.observed}.")
         if verdict.is_final and patience == 1 and (later := self._try(plan, PATIENCE)).verdict.held:
             return later
         events = simulation.runner.events
@@ -242,7 +244,7 @@ class FaultSearch:
 
 def anchored(events: Sequence[Event], number: int) -> Fault:
     """A fault that strikes at an event, in every run that has the same past."""
-    text = events[number].text
+    text = events[number].opening
     count = sum(event.text.startswith(text) for event in events[: number + 1])
     return Fault("kill", "", text, count)
 

@@ -88,6 +88,8 @@ class Simulation(TinyCluster):
         self.furthest = State("")
         """The member that has applied the most, as it was before any crash."""
         self.longest_ttl_s = 0
+        self.has_stopped = False
+        """Whether a bug in a copy has stopped a member."""
         self._isolated: set[str] = set()
         self._revoked: set[int] = set()
         self._guard = LoopGuard(system.texts, MAX_ITERATIONS)
@@ -100,20 +102,26 @@ class Simulation(TinyCluster):
 
     def play(self) -> Verdict:
         """Run the programs, and then end the members."""
-        state = random.getstate()
-        random.seed(self._run.seed)  # programs use it for jitter, and a run must be repeatable
         try:
             with self._guard, suppress(_EndError):
-                _Program(self, self._look_around).run(self.runner.run)
+                _Program(self, self._look_around).run(self._run_repeatably)
         except BaseExceptionGroup as errors:  # Ctrl+C, say
             raise unwrap_exception_group(errors) from None
         finally:
-            random.setstate(state)
             self._run.close()
         if isinstance(self.runner.outcome, Exception):
             raise self.runner.outcome
         assert self.runner.outcome
         return self.runner.outcome
+
+    async def _run_repeatably(self) -> None:
+        """Programs use `random` for jitter. In here, no other thread's run can draw from it."""
+        state = random.getstate()
+        random.seed(self._run.seed)
+        try:
+            await self.runner.run()
+        finally:
+            random.setstate(state)
 
     @property
     def store(self) -> Keyspace:
@@ -125,7 +133,7 @@ class Simulation(TinyCluster):
         """The run must outlast a lease, or nobody could take over from its owner."""
         self.owners[lease.id] = owner
         self.longest_ttl_s = max(self.longest_ttl_s, lease.ttl)
-        self.runner.seconds = max(self.runner.seconds, lease.ttl + HANDOVER_S)
+        self.runner.outlast(lease.ttl + HANDOVER_S)
 
     def leases_with_keys(self, store: Keyspace) -> set[int]:
         """The other leases make no difference to anyone."""
@@ -158,7 +166,7 @@ class Simulation(TinyCluster):
         name = moment.leader if target == LEADER else target
         if target.endswith(MEMBER_OF):
             name = self._home_of(target.removesuffix(MEMBER_OF))
-        if not name:
+        if name not in moment.states:  # there is no leader, or an edit has removed a program
             return None
         is_up = moment.states[name].is_up
         if verb == "compact":
@@ -206,7 +214,7 @@ class Simulation(TinyCluster):
         if moment.beat.kind == "stop":
             name = self._run.names[moment.beat.focus[0] - 1]
             failure = f"etcd's member {name} stops: {moment.failures[name]}".removesuffix(".")
-            # A copy's bug is no fault of the programs.
+            self.has_stopped = True  # which is no fault of the programs
             self.runner.end(Verdict(None, self.runner.system.promise(), failure))
 
     def _look_around(self) -> bool:
@@ -285,6 +293,7 @@ class _Call(TinyCall):
         except NoResponseError:
             simulation.runner.emit(events.silence_event(process.name, self._http.path))
             raise
+        connection.loses_response = False
         if self._id:
             request = simulation.request = self._request
             # A recipe's other leases only clean up, as they do for old messages.
@@ -293,7 +302,7 @@ class _Call(TinyCall):
                 simulation.note_grant(request.response.v3.lease, process.name)
             simulation.runner.emit(events.response_event(request, is_direct=not helpers))
             simulation.request = None
-        is_lost, connection.loses_response = connection.loses_response, False
+        is_lost = connection.loses_response
         await trio.sleep(LATENCY_S)
         if is_lost:
             raise NoResponseError("the connection was lost")
