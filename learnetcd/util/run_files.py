@@ -10,6 +10,7 @@ from learnetcd.util.text import user_path
 
 HEADER = "learnetcd tiny run"
 USE_HEADER = f"{HEADER} of a use"
+CLIENT_HEADER = f"{HEADER} of a client"
 
 
 def is_tiny_run(name: str, header: str = HEADER) -> bool:

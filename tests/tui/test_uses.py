@@ -1,17 +1,27 @@
 """`learnetcd tui --scenario discovery`, as a user sees it."""
 
 import asyncio
-from argparse import Namespace
 
+import pytest
+
+from learnetcd import UserError, cli
 from learnetcd.recipes.demo.demos import DEMOS
-from learnetcd.tiny_stepper.frontends.uses.run import UseRun
+from learnetcd.tiny_stepper.frontends.uses.run import SystemRun, UseRun
+from learnetcd.tiny_stepper.frontends.uses.steps import UseFault
 from learnetcd_tui.app.client_application import open_client
-from learnetcd_tui.app.use_application import UseApplication
+from learnetcd_tui.app.use_application import UseApplication, open_use
 from learnetcd_tui.narrate_tiny import Narrator
-from learnetcd_tui.option_names import USES
+from learnetcd_tui.option_names import USES, selects_tiny, selects_use
 from tests.support.paths import ROOT
 from tests.support.waiting import TIMEOUT_S
 from tests.tui.terminal_user import use
+
+
+def parse(*words):
+    args = cli.build_parser().parse_args(["tui", *map(str, words)])
+    assert selects_tiny(args)
+    assert selects_use(args)
+    return args
 
 
 def test_each_demo_is_a_scenario():
@@ -52,7 +62,7 @@ def test_saving_a_fix_searches_again_and_a_mistake_names_its_line(tmp_path):
     path = tmp_path / "cron.py"
     text = (ROOT / "examples/cron.py").read_text()
     path.write_text(text)
-    run, build = open_client(Namespace(scenario=str(path), narrate=False), None, 1)
+    run, build = open_client(parse("--scenario", path), None, 1)
 
     async def wait_for(user, words):
         async with asyncio.timeout(TIMEOUT_S):
@@ -70,3 +80,30 @@ def test_saving_a_fix_searches_again_and_a_mistake_names_its_line(tmp_path):
         assert "The guarantee holds" in user.screen
 
     use(build(run, animates=False), scenario, size=(100, 30))
+
+
+def test_a_run_of_ones_own_file_is_saved_without_its_code(tmp_path):
+    path, saved = ROOT / "examples/cron.py", tmp_path / "cron.run"
+    run, build = open_use(parse("--scenario", path))
+    said = []
+    Narrator(build(run, animates=False), said.append).run(["", "C Bob", f"w {saved}"])
+    assert said[-1].endswith(f"{saved} --scenario {path}")
+    again, build = open_use(parse(saved, "--scenario", path))
+    assert [one.step.caption for one in again.moments] == [one.step.caption for one in run.moments]
+    assert (len(again.own_faults), len(again.plan), build.keywords["notice"]) == (1, 1, "")
+    with pytest.raises(UserError, match="Add --scenario"):
+        open_use(parse(saved))
+    saved.write_text(saved.read_text().replace('"cut"', '"melt"'))
+    with pytest.raises(UserError, match="damaged"):
+        open_use(parse(saved, "--scenario", path))
+
+
+def test_a_later_find_waits_while_the_user_has_faults():
+    found, build = open_use(parse("--scenario", ROOT / "examples/cron.py"))
+    run = SystemRun(found.system, (), None, 1, size=1)
+    run.inject(UseFault("cut", "Bob"))
+    application = build(run, animates=False)
+    application._show("", found, is_edit=False)
+    assert application.use is run
+    application.start_again()
+    assert application.use is found

@@ -4,6 +4,7 @@ import argparse
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
+from pathlib import Path
 
 from learnetcd.checks.tiny.editions import find_copy
 from learnetcd.errors import UserError
@@ -12,7 +13,7 @@ from learnetcd.tiny_stepper.frontends.uses.run import NOTHING_TO_SHOW, SystemRun
 from learnetcd.tiny_stepper.frontends.uses.saved_use import read_use, write_use
 from learnetcd.tiny_stepper.frontends.uses.steps import UseFault
 from learnetcd.util.platforms import shell_command
-from learnetcd.util.run_files import save_as
+from learnetcd.util.run_files import CLIENT_HEADER, is_tiny_run, save_as
 from learnetcd.util.text import user_path
 from learnetcd.view_model.run import Run
 from learnetcd.views.controller.keys import Key
@@ -51,10 +52,10 @@ def open_use(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplicatio
     folder = find_copy(args.tiny, args.own_copies) if args.tiny else None
     options = ("--tiny", args.tiny) if args.tiny else ()
     seed = 1 if args.seed is None else args.seed
-    if is_client_file(args.scenario):
+    if is_client_file(args.scenario) or is_tiny_run(saved_tiny_run(args), CLIENT_HEADER):
         from learnetcd_tui.app.client_application import open_client  # lazy: it extends this module
 
-        return open_client(args, folder, seed)
+        return open_client(args, folder, seed, options)
     if name := saved_tiny_run(args):
         run, notice = read_use(user_path(name), folder)
     else:
@@ -65,7 +66,7 @@ def open_use(args: argparse.Namespace) -> tuple[Run, Callable[..., RunApplicatio
 class SystemApplication(RunApplication):
     """A fault's key asks whom it hits, `e` goes through a step's code, and Enter down to Raft."""
 
-    own_keys: tuple[Key, ...] = (RAFT, START_AGAIN, *FAULT_KEYS)
+    own_keys: tuple[Key, ...] = (RAFT, START_AGAIN, *FAULT_KEYS, SAVE)
 
     def __init__(self, run: Run, **options: bool) -> None:
         super().__init__(run, **options)  # type: ignore[arg-type]
@@ -162,6 +163,8 @@ class SystemApplication(RunApplication):
                 self.player.open(self.use.inside())
         elif key in FAULT_KEYS:
             self._ask_for_target(key)
+        elif key == SAVE:
+            self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
         else:
             self.spoken_keys()[key]("")
 
@@ -174,7 +177,11 @@ class SystemApplication(RunApplication):
     def spoken_keys(self) -> dict[Key, Callable[[str], object]]:
         """A fault's target follows its key, as in `K Bob`."""
         faults = {key: partial(self._inject, key) for key in FAULT_KEYS}
-        return {START_AGAIN: lambda _: self.player.move(self.use.start_again), **faults}
+        return {START_AGAIN: lambda _: self.start_again(), SAVE: self.saver.save, **faults}
+
+    def start_again(self) -> None:
+        """Drop the user's faults."""
+        self.player.move(self.use.start_again)
 
     def _show_next_call(self) -> None:
         self.player.pause()
@@ -219,16 +226,16 @@ class SystemApplication(RunApplication):
 
 
 class UseApplication(SystemApplication):
-    """One of the seven uses, which has two versions, and can be saved."""
+    """One of the seven uses, which has two versions."""
 
     use: UseRun
-    own_keys = (SWITCH, *SystemApplication.own_keys, SAVE, SCENARIOS)
+    own_keys = (SWITCH, *SystemApplication.own_keys, SCENARIOS)
 
     def __init__(self, run: Run, notice: str, reopening: tuple[str, ...], **options: bool) -> None:
         """`reopening` has the options with which a saved run gets the same code."""
         super().__init__(run, **options)
         self._copy = reopening[1:]
-        self.saver = UseSaver(self, self.use, reopening)
+        self.saver = SystemSaver(self, write_use, reopening)
         self.player.notice = notice
 
     @property
@@ -244,51 +251,45 @@ class UseApplication(SystemApplication):
         return f"Press {SWITCH.label} to see the {self._other}."
 
     def press_own(self, key: Key) -> None:
-        """Two keys ask a question first."""
+        """Another scenario is chosen from a list."""
         if key == SCENARIOS:
             choose_scenario(self, self._copy)
-        elif key == SAVE:
-            self.ask("save the run as: use.run, or use.run! to overwrite it", self.saver.save)
         else:
             super().press_own(key)
 
     def spoken_keys(self) -> dict[Key, Callable[[str], object]]:
-        """With the switch, and saving."""
-        own: dict[Key, Callable[[str], object]] = {
-            SWITCH: lambda _: self.player.move(self.use.switch),
-            SAVE: self.saver.save,
-        }
-        return own | super().spoken_keys()
+        """With the switch."""
+        return {SWITCH: lambda _: self.player.move(self.use.switch), **super().spoken_keys()}
 
 
-class UseSaver(Saver):
+class SystemSaver(Saver):
     """Only the user's own faults are worth saving."""
 
-    def __init__(self, app: UseApplication, run: UseRun, reopening: tuple[str, ...]) -> None:
+    def __init__(
+        self, app: SystemApplication, write: Callable[..., None], reopening: tuple[str, ...]
+    ) -> None:
+        """`write` takes a run and a path."""
         super().__init__(app)
-        self._run, self._reopening = run, reopening
-        self._saved = self._faults
-
-    @property
-    def _faults(self) -> dict[int, UseFault]:
-        return {at: moment.fault for at, moment in enumerate(self._run.moments) if moment.fault}
+        self._write: Callable[[Path], None] = lambda path: write(app.use, path)
+        self._app, self._reopening = app, reopening
+        self._saved = app.use.own_faults
 
     def is_worth_saving(self) -> bool:
         """Whether the run has unsaved faults."""
-        return self._faults not in ({}, self._saved)
+        return self._app.use.own_faults not in ((), self._saved)
 
     def save(self, name: str) -> str:
-        """Save the run's steps."""
+        """Save the run's faults."""
         player = self.app.player
         return player.notice if player.report_errors(partial(self._save, name)) else ""
 
     def _save(self, text: str) -> None:
-        name = save_as(text.strip() or "use.run", partial(write_use, self._run))
-        self._saved = self._faults
+        name = save_as(text.strip() or "use.run", self._write)
+        self._saved = self._app.use.own_faults
         command = shell_command("learnetcd", "tui", name, *self._reopening)
         self.app.player.notice = f"Saved. To open it: {command}"
 
     def save_recovery_file(self) -> None:
-        """Save the run's steps, if the user has added a fault."""
+        """Save the run's faults, if the user has added one."""
         if self.is_worth_saving():
-            self.keep_run(partial(write_use, self._run), ".run")
+            self.keep_run(self._write, ".run")

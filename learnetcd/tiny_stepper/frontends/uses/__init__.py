@@ -2,5 +2,5 @@
 
 Modules, in reading order: `simulation` (one run), `events` (its words), `search` (for the faults
 that break it), `check` (the search's report); `steps` (a run as the views show it), `captions`,
-`timeline` (the picture), `code`, `run` (moving, and adding faults), `saved_use`.
+`timeline` (the picture), `code`, `run` (moving, and adding faults), `saved_use`, `saved_client`.
 """

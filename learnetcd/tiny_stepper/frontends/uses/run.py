@@ -46,17 +46,22 @@ class SystemRun(Film):
     """The name of a shipped system."""
 
     def __init__(
-        self, system: System, plan: Plan, folder: Path | None, seed: int, size: int = 3
+        self,
+        system: System,
+        plan: Plan,
+        folder: Path | None,
+        seed: int,
+        size: int = 3,
+        own: Plan = (),
     ) -> None:
         """The user's own faults are added to those of the plan."""
         super().__init__(system.title, ())
-        self.seed = seed
+        self.plan, self.folder, self.seed, self.size = plan, folder, seed, size
         self.sources = simulated_sources(folder, size)
         self.moments: tuple[UseMoment, ...] = ()
         self.call = 0
         """Which of the current step's calls `code` shows."""
-        self._plan = plan
-        self._play(system, ())
+        self._play(system, own)
 
     @staticmethod
     def found_by(search: FaultSearch, otherwise: Plan = ()) -> SystemRun:
@@ -74,6 +79,11 @@ class SystemRun(Film):
     def step(self) -> UseStep:
         """The current step."""
         return self.moments[self._number].step
+
+    @property
+    def own_faults(self) -> Plan:
+        """Those that the user has added."""
+        return tuple(one.step.cause for one in self.moments if one.fault and one.step.cause)
 
     def start_again(self) -> None:
         """Go to the first step, and drop the user's faults."""
@@ -111,7 +121,7 @@ class SystemRun(Film):
         self.seek(number + 1)
 
     def _play(self, system: System, own: Plan) -> None:
-        narrate = partial(Narration, system, (*own, *self._plan), self.sources, self.seed, self.use)
+        narrate = partial(Narration, system, (*own, *self.plan), self.sources, self.seed, self.use)
         narration = narrate()
         if narration.play().is_final and not self.use:  # it must agree with the search
             patient = narrate()
