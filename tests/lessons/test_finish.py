@@ -10,10 +10,10 @@ from learnetcd.util.edits import passed_projects, record_project
 from learnetcd_lessons.checks.verdict import ExerciseResult
 from learnetcd_lessons.content.chapter import exercise_by_id, parse_id
 from learnetcd_lessons.content.course import PATHS
-from learnetcd_lessons.content.endings import ENDINGS, EXTEND, FINISH, KUBECTL
+from learnetcd_lessons.content.endings import ENDINGS, FINISH, KUBECTL
 from learnetcd_lessons.grading import finish, folder, my_etcd
 from learnetcd_lessons.grading.progress import Progress
-from learnetcd_lessons.terminal import messages
+from learnetcd_lessons.terminal import messages, overview
 
 PASSED = ExerciseResult(True, "")
 
@@ -104,16 +104,19 @@ def test_a_wrong_store_is_not_finished(program, capsys):
     assert not (program / FINISH.marker).exists()
 
 
-def test_after_the_ending_nobody_is_sent_back_to_chapter_1_unasked(program):
+def test_the_end_of_the_path_leads_back_to_what_is_missing(program):
     progress = after_kubernetes(program)
-    assert FINISH.run_command in messages.next_step_text(progress)
+    for id_ in set(PATHS["main"].ids()) - {"8.quiz", "10.quiz"}:
+        progress.add_result(id_, PASSED)
+    screen = f"{overview.format_overview(progress)}\n{messages.next_step_text(progress)}"
+    assert "✓7 ▸8 ✓9 10 ✓11" in screen
+    assert FINISH.run_command in screen
+    assert len(screen.split("\n")) < 24
     (program / FINISH.marker).touch()
-    assert progress.next_ending() is progress.next_ending(parse_id("txn")) is EXTEND
-    for name in ("18.elections", "how_much_failure"):  # each leads to the one after it
-        progress.add_result(parse_id(name), PASSED)
-        assert progress.next_ending(parse_id(name)) is None
-    progress.skipped_endings.add(EXTEND.name)
-    assert progress.next_ending() is None
+    for after in ("", "15.quiz", parse_id("expire")):
+        text = messages.next_step_text(progress, after=after)
+        assert text.startswith("The main path has 2 required steps left.")
+        assert "learnetcd lesson check 8.quiz" in text
 
 
 def test_a_learner_who_follows_the_course_goes_on_to_chapter_13(program):

@@ -1,9 +1,12 @@
 """The checks of the leader's methods give each likely mistake its own reason."""
 
+import re
+
 import pytest
 
 from learnetcd.checks.raft_lab.guard import Program
 from learnetcd_lessons.checks.leader_calls import check_reply, check_send
+from learnetcd_lessons.checks.raft_calls import check_append
 from learnetcd_lessons.grading.edited_raft import ORIGINAL
 
 REQUEST = "AppendEntries(index, term, entries, self.commit_index)"
@@ -51,3 +54,17 @@ def test_a_wrong_request_is_explained(load, old, new, reason):
 )
 def test_a_wrong_reaction_to_a_reply_is_explained(load, old, new, reason):
     assert reason in check_reply(load(old, new))
+
+
+@pytest.mark.parametrize(
+    ("commit_index", "reason"),
+    [
+        ("min(request.commit_index, 2)", "never taken back"),
+        ("2", "has not said that entry 2 is committed"),
+        ("max(1, request.commit_index)", "match up to index 2"),
+        ("1", "Entry 2 is committed"),
+    ],
+)
+def test_a_followers_wrong_commit_index_is_explained(load, commit_index, reason):
+    line = re.search(r"self.commit_index = .*request.commit_index.*", ORIGINAL)[0]
+    assert reason in check_append(load(line, f"self.commit_index = {commit_index}"))

@@ -77,7 +77,8 @@ def test_methods_lead_to_methods_and_then_to_the_endings(home, path):
     assert {exercise_by_id(parse_id(name))[1].name for name in steps[:etcdctl]} == set(early)
     assert len(steps[etcdctl + 1 : -1]) == len(late)
     assert steps[-1] == "kubectl"
-    assert progress.next_ending() is FINISH
+    assert progress.next_id() == progress.left_behind()[0]
+    assert FINISH.run_command in messages.next_step_text(progress)
 
 
 def test_a_learner_who_follows_the_course_keeps_its_order(home):

@@ -85,7 +85,6 @@ def test_the_methods_alone_lead_to_both_endings_in_every_front_end(progress, cap
         assert ending.title in contents.course_contents(progress)
         assert ending.title in contents.checklist(chapter_by_number(12), progress)
         folder.write(progress.folder / "my_etcd" / PASSED_FILE, "")
-    assert "Next: Finish your etcd" in printed(capsys, "skip")
     assert "Next: Predict the outcome" in printed(capsys, "skip")
     assert Progress.read(progress.folder).next_ending() is None
 

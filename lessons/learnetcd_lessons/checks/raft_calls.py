@@ -18,6 +18,7 @@ Instance: TypeAlias = Any
 """An object of a class in the student's module."""
 BoundMethod: TypeAlias = Callable[..., object]
 
+TAKEN_BACK = "A commit is never taken back, because members may have applied the entry."
 TERM = 3
 LOG = (1, 1, 3, 3)
 """The terms of the entries that the member under test has."""
@@ -140,7 +141,7 @@ def _check_commit_call(_module: ModuleType, raft: Instance, method: BoundMethod)
 def _explain_commit(raft: Instance, before: int, expected: int) -> str:
     """Count the copies of the entry that decides. Not every miscount has a run that shows it."""
     if raft.commit_index < before:
-        return "A commit is never taken back, because members may have applied the entry."
+        return TAKEN_BACK
     index = max(expected, raft.commit_index)
     logs = {raft.name: raft.log.last.index, **raft.match_index}
     holders = [name for name, last_index in logs.items() if last_index >= index]
@@ -184,12 +185,24 @@ def _check_append_call(
         return ""  # several replies are correct
     if is_known and log.last.index != last_index:
         return f"{situation} Nothing conflicts, but {raft.name} removes entries."
-    situation += f" It shows only that the logs match up to index {covered}."
     if raft.commit_index != expected:
-        return f"{situation} Expected commit index {expected}, but got {raft.commit_index}."
+        reason = _explain_follower_commit(raft.commit_index, before, request.commit_index, covered)
+        mistake = f"Expected commit index {expected}, but got {raft.commit_index}."
+        return f"{situation} {mistake} {reason}"
+    situation += f" It shows only that the logs match up to index {covered}."
     if problem := _check_reply(raft, raft.leader, module.AppendEntriesReply(True, covered)):
         return f"{situation} {problem}"
     return ""
+
+
+def _explain_follower_commit(found: int, before: int, leader_commit: int, covered: int) -> str:
+    if found < before:
+        return TAKEN_BACK
+    if found > leader_commit:
+        return f"The leader has not said that entry {found} is committed."
+    if found > covered:
+        return f"The request shows only that the logs match up to index {covered}."
+    return f"Entry {found + 1} is committed and matches the leader's, so it can be applied."
 
 
 def check_compact(module: ModuleType) -> str:

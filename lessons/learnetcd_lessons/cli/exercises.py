@@ -201,7 +201,7 @@ def watch(lessons_dir: Path, progress: Progress, requested_id: str | None) -> in
                 print_hint(progress, id_)
             case "n":
                 id_ = next_exercise_id(progress, id_)
-            case "" if done and progress.next_ending(id_):
+            case "" if done and progress.next_ending():
                 print(f"\n{messages.next_step_text(progress, after=id_)}")
                 return 0
             case "" if done:  # a success remains visible until a key is pressed

@@ -3,7 +3,7 @@
 import argparse
 from pathlib import Path
 
-from learnetcd_lessons.content.endings import EXTEND, FINISH
+from learnetcd_lessons.content.endings import FINISH
 from learnetcd_lessons.grading import folder
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import messages
@@ -16,6 +16,6 @@ def run_finish(_args: argparse.Namespace) -> int:
     lessons_dir = folder.find(Path())
     print(finish(lessons_dir))
     progress = Progress.read(lessons_dir)
-    if progress.next_ending() not in (FINISH, EXTEND) and progress.next_id():
+    if progress.next_ending() is not FINISH and progress.next_id():
         print(f"\n{messages.next_step_text(progress)}")
     return 0

@@ -1,7 +1,7 @@
 """The steps that are no exercises: the learner's etcd does two real jobs, and is then finished."""
 
 import shutil
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from learnetcd.util import platforms
 from learnetcd.util.edits import RAN_KUBERNETES_FILE
@@ -22,7 +22,7 @@ class Ending:
     run_command: str
     read_command: str
     marker: str
-    """The file that a successful run leaves in `my_etcd`. Without one, it stays open."""
+    """The file that a successful run leaves in `my_etcd`."""
     page: UnnumberedPage
     """The page that describes it."""
     beyond: tuple[int, ...]
@@ -76,14 +76,6 @@ FINISH = Ending(
     purpose="see what you have built, and write its README",
     needs_unix=False,
 )
-EXTEND = replace(
-    FINISH,
-    name="extend",
-    title="Extend your etcd, in a lab or a project",
-    marker="",
-    purpose="list them, and update its README",
-)
-"""It follows `FINISH` for a learner whom the course would otherwise send back."""
 
 
 def has_kubernetes() -> bool:

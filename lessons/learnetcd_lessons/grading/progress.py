@@ -35,7 +35,7 @@ from learnetcd_lessons.content.chapter import (
 from learnetcd_lessons.content.chapter.ids import predecessor_of
 from learnetcd_lessons.content.chapter.programs import OWN_FOLDER, method_exercises
 from learnetcd_lessons.content.course import ALTERNATIVES, INSIDE_ROUTE, MAIN_ROUTE, PATHS
-from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, EXTEND, FINISH, KUBECTL, Ending
+from learnetcd_lessons.content.endings import ENDINGS, ETCDCTL, FINISH, KUBECTL, Ending
 from learnetcd_lessons.content.unnumbered import PAGES, UnnumberedPage, tutorial_after
 from learnetcd_lessons.grading.folder import EDITION, PROGRESS_FILE, require_unmoved, write
 from learnetcd_lessons.old_files import second_edition
@@ -215,18 +215,16 @@ class Progress:
     def _has_begun(self, chapter: Chapter) -> bool:
         return any(self.by_id.get(id_) not in (None, ExerciseProgress()) for id_ in ids_of(chapter))
 
-    def next_ending(self, after: str = "") -> Ending | None:
+    def next_ending(self) -> Ending | None:
         """Return the ending that comes before the next exercise, if there is one."""
-        if ending := next((each for each in (*ENDINGS, FINISH) if self._is_due(each)), None):
-            return ending
-        next_id = self.next_id(after)
-        if next_id is None or not (self.has_reached(FINISH) and self._is_due(EXTEND)):
-            return None
-        is_required = bool(after) and after in self.required_ids(chapter_by_id(after))
-        has_gone_back = is_required and not isinstance(exercise_or_none(after), Method)
-        is_in_lab = next_id in self._series(after)
-        is_ahead = chapter_by_id(next_id).number not in MAIN_ROUTE.numbers
-        return None if has_gone_back or is_in_lab or is_ahead else EXTEND
+        return next((each for each in (*ENDINGS, FINISH) if self._is_due(each)), None)
+
+    def left_behind(self) -> list[str]:
+        """Return what the main path still requires of a learner who has reached its end."""
+        if not (self.builds_etcd() and (self.has_reached(KUBECTL) or self.has_reached(FINISH))):
+            return []
+        ids = [id_ for chapter in MAIN_ROUTE.chapters() for id_ in self.required_ids(chapter)]
+        return [id_ for id_ in ids if not self.is_done_or_skipped(id_)]
 
     def has_reached(self, ending: Ending) -> bool:
         """Whether the learner's etcd has done an ending's job."""
@@ -245,6 +243,8 @@ class Progress:
             position = inf
         if position > ending.chapter and self.builds_etcd():
             return True
+        if ending is FINISH and self.builds_etcd():  # it waits for all that the path requires
+            return False
         ids = [id_ for id_ in ending.method_ids() if can_run_here(exercise_or_none(id_))]
         is_on_the_way = chapter_by_id(ids[-1]).number <= position <= ending.chapter
         has_methods = all(self.by_id.get(id_, ExerciseProgress()).done for id_ in ids)
@@ -265,10 +265,12 @@ class Progress:
         return self.path not in PATHS or PATHS[self.path].has_tutorials
 
     def next_id(self, after: str = "") -> str | None:
-        """The next open exercise: after the given one, or else from the start."""
+        """The next open exercise: after the given one, or else from the start of the path."""
         ids = self.ids()
         start = ids.index(after) + 1 if after else 0
         pending = [id_ for id_ in ids[start:] + ids[:start] if not self.is_done_or_skipped(id_)]
+        if after in (path := set(PATHS.get(self.path, PATHS["main"]).ids())):
+            pending.sort(key=lambda id_: id_ not in path)  # complete the path before leaving it
         series = self._series(after)
         if following := next((id_ for id_ in pending if id_ in series), None):
             return following

@@ -10,7 +10,7 @@ from learnetcd.stepping.simulator.language import conditions, scene_commands
 from learnetcd.stepping.simulator.language.library import load_scene
 from learnetcd.stepping.simulator.language.reader_text import reader_text
 from learnetcd.util import platforms
-from learnetcd.util.text import read_text
+from learnetcd.util.text import count, read_text
 from learnetcd_lessons.assignments.handout import read_handout
 from learnetcd_lessons.checks import configurations
 from learnetcd_lessons.checks.exercise import (
@@ -79,15 +79,13 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
             f"To start reading:     learnetcd lesson {first}\n"
             "To do the exercises:  learnetcd lesson start DIR"
         )
-    if ending := progress.next_ending(after):
+    if ending := progress.next_ending():
         return _ending_step(ending)
     next_id = progress.next_id(after)
     if next_id is None:
         finish = f"  {FINISH.run_command:<32} see what you have built"
         return f"You have completed the course.\n{finish}{optional_route_note(progress)}"
-    done = (
-        f"You have completed the {progress.path} path.\n" if progress.has_completed_path() else ""
-    )
+    done = _path_status(progress, next_id)
     page = progress.tutorial_before(next_id)
     if page and not page.has_exercise:
         commands = {"learnetcd lab": "run it", f"learnetcd lesson {page.name}": "read it"}
@@ -103,9 +101,19 @@ def next_step_text(progress: Progress | None, first: int = 1, after: str = "") -
     return done + _format_step(f"{heading_of(next_id)}, in {file}", commands)
 
 
+def _path_status(progress: Progress, next_id: str) -> str:
+    """At the end of a path, a line that says whether it is complete."""
+    if next_id in (left := progress.left_behind()):
+        offer = "" if progress.has_reached(FINISH) else f" To sum up now: {FINISH.run_command}"
+        return f"The main path has {count(len(left), 'required step')} left.{offer}\n"
+    return (
+        f"You have completed the {progress.path} path.\n" if progress.has_completed_path() else ""
+    )
+
+
 def next_step_in_notebook(progress: Progress, after: str) -> str:
     """The next thing to do, with the notebook that has it."""
-    if ending := progress.next_ending(after):
+    if ending := progress.next_ending():
         return f"Next: {ending.title}, in {ending.page.slug}.ipynb."
     next_id = progress.next_id(after)
     if next_id is None:

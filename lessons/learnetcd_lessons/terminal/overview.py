@@ -32,7 +32,7 @@ from learnetcd_lessons.content.course import (
 from learnetcd_lessons.content.endings import FINISH, KUBECTL
 from learnetcd_lessons.grading import my_etcd
 from learnetcd_lessons.grading.progress import ExerciseProgress, Progress
-from learnetcd_lessons.terminal.etcd_map import NEXT, OURS, OWN, draw_map
+from learnetcd_lessons.terminal.etcd_map import NEXT, OWN, draw_map
 from learnetcd_lessons.terminal.messages import format_aside, optional_note
 from learnetcd_lessons.terminal.wrap import WIDTH
 
@@ -53,7 +53,7 @@ def format_overview(progress: Progress | None) -> str:
     if current and current.number not in MAIN_ROUTE.numbers:
         return _format_chapters(progress)
     path = " ".join(_path_mark(each, current, progress) for each in MAIN_ROUTE.chapters())
-    finale = OWN if progress.has_reached(KUBECTL) or progress.has_reached(FINISH) else OURS
+    finale = OWN if progress.has_reached(KUBECTL) or progress.has_reached(FINISH) else ""
     place = _chapter_cell(current, progress).strip() if current else ""
     return "\n".join(
         [
@@ -69,7 +69,7 @@ def format_overview(progress: Progress | None) -> str:
 def _path_mark(chapter: Chapter, current: Chapter | None, progress: Progress) -> str:
     if chapter is current:
         return f"{NEXT}{chapter.number}"
-    mark = OURS if "." in progress_symbols(chapter, progress) else OWN
+    mark = "" if "." in progress_symbols(chapter, progress) else OWN
     return f"{mark}{chapter.number}"
 
 
