@@ -2,8 +2,8 @@
 
 put a 1                 revision 2
 get a --rev 1
-    etcd:  revision 2  [] of 0
-    yours: revision 2  [a=1@2 (created 2, version 1)] of 1
+    etcd:  revision 2  [] (count 0)
+    yours: revision 2  [a=1@2 (created 2, version 1)] (count 1)
 """
 
 from learnetcd.tiny.v3 import api
@@ -60,7 +60,7 @@ def describe_outcome(message: Message, outcome: Outcome) -> str:
 def _result(operation: api.Operation, result: api.Result) -> str:
     match operation:
         case api.Range():
-            return f"{describe(result.kvs)} of {result.count}"
+            return f"{describe(result.kvs)} (count {result.count})"
         case api.Put():
             return f"replaces {describe(result.kvs[0])}" if result.kvs else ""
         case api.Delete():

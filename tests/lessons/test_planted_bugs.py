@@ -129,7 +129,7 @@ def test_only_the_comparison_of_stores_objects_to_the_create_revision():
 def test_the_whole_check_prints_the_difference_that_the_chapter_quotes(capsys):
     run("learnetcd lesson plant create_revision")
     assert run("learnetcd check tiny buggy") == 1
-    line = "yours: revision 3 [a=2@3 (created 3, version 2)] of 1"
+    line = "yours: revision 3 [a=2@3 (created 3, version 2)] (count 1)"
     assert line in " ".join(capsys.readouterr().out.split())
     assert line in TEXT
 

@@ -35,10 +35,10 @@ METHODS = {each.name: id_ for id_, each in my_etcd.methods().items() if each.is_
 @pytest.mark.parametrize(
     ("name", "step", "etcd", "yours"),
     [
-        ("range", "get a --rev 1", "[] of 0", "[a=1@2] of 1"),
+        ("range", "get a --rev 1", "[] (count 0)", "[a=1@2] (count 1)"),
         ("txn", "if [version(a) = 1]", "FAILURE [ok]", "SUCCESS [ok]"),
         ("poll", "watch", "[PUT a@2]", "[]"),
-        ("store_compact", "get a", "[a=1@2] of 1", "[] of 0"),
+        ("store_compact", "get a", "[a=1@2] (count 1)", "[] (count 0)"),
         ("revoke", "lease revoke 7", "revision 4", "revision 3"),
     ],
 )

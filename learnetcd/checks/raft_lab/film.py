@@ -301,6 +301,14 @@ class Camera:
             elif shot.kind == "heal":
                 for absent in self.absent:
                     journal.stop(absent)
+            elif shot.kind == "violation":  # a long run has gone on since the previous shot
+                earlier = self.shots[number - 1].frame.members
+                for each, old, new in zip(
+                    self.cluster.names, earlier, shot.frame.members, strict=True
+                ):
+                    if new.term != old.term:
+                        journal.handle(each)
+                        journal.note(each, "entered-term", new.term)
             frame = replace(shot.frame, messages=tuple(map(self._draw, resting)))
             self.animation.add(
                 shot.kind, shot.caption, frame, *flights, why=shot.why, label=shot.label, focus=name

@@ -11,7 +11,7 @@ from learnetcd_lessons.content.chapter import Chapter, all_ids, chapter_by_numbe
 from learnetcd_lessons.content.chapter.ids import place_of
 from learnetcd_lessons.content.course import PATHS
 from learnetcd_lessons.grading import folder, my_etcd
-from learnetcd_lessons.grading.late_files import add_late_files
+from learnetcd_lessons.grading.late_files import add_client_file, add_late_files
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal import menu, messages, overview, placement, sections
 
@@ -50,6 +50,8 @@ def show_chapter(name: str, args: argparse.Namespace) -> int:
     lessons_dir = folder.find_current()
     if lessons_dir:
         add_late_files(lessons_dir, _ids_on(chapter))
+        if isinstance(chapter, Chapter):
+            add_client_file(lessons_dir, chapter)
     streams = (sys.stdin, sys.stdout, sys.stderr)
     has_no_scenes = isinstance(chapter, unnumbered.UnnumberedPage) and chapter not in (
         unnumbered.HOUR,

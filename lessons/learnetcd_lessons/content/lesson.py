@@ -55,6 +55,9 @@ APIS = {
 """How to recognize the API that a shell command uses."""
 
 SOLUTION_LABEL = "Our solution"
+ANSWER_LABELS = ("Answer", "Hint", "What happened", "What to expect", "The cause")
+"""How the label of a fold begins if it answers a question. Any other fold is a side note."""
+CHECK_CLIENT = "lesson.check_client(globals())"
 CODE = re.compile(r"^```\w*\n(.*?)\n```$", re.M | re.S)
 EMPHASIS = re.compile(r"(^    [^\n]*|`[^`]+`)|(\*\*?)(?=\S)(.+?)\2", re.M | re.S)
 """Matches either code, in which asterisks are literal, or emphasized text."""
@@ -82,6 +85,11 @@ class Prose:
         """Whether they solve an exercise, so that formats without folds must set them apart."""
         return self.fold.startswith(SOLUTION_LABEL)
 
+    @property
+    def is_answer(self) -> bool:
+        """Whether they answer a question in the text, and so must be set apart too."""
+        return self.fold.startswith(ANSWER_LABELS)
+
 
 @dataclass(frozen=True, slots=True)
 class Cell:
@@ -102,6 +110,11 @@ class Cell:
     def is_collapsed(self) -> bool:
         """Whether only its output is meant to be read. Its first line is then a caption."""
         return self.code.startswith("# Run this cell to ")
+
+    @property
+    def client_program(self) -> str:
+        """Its code as a file for `learnetcd check client`, if it searches the reader's client."""
+        return self.code.removesuffix(CHECK_CLIENT) if self.code.endswith(CHECK_CLIENT) else ""
 
     @property
     def is_interactive(self) -> bool:
@@ -436,6 +449,18 @@ def scenes_that_answer_a_quiz(parts: Iterable[Part]) -> set[str]:
                 scenes.add(scene)
                 is_asked = False
     return scenes
+
+
+def predicted_cells(parts: Iterable[Part]) -> dict[Prose, Cell]:
+    """By its folded answer, each cell whose output the text has asked the reader to predict."""
+    cells = {}
+    is_asked = False
+    for before, part in pairwise(parts):
+        if isinstance(before, Prose):
+            is_asked = before.text.rpartition("\n\n")[2].startswith("**Predict.**")
+        if is_asked and isinstance(before, Cell) and isinstance(part, Prose) and part.is_answer:
+            cells[part] = before
+    return cells
 
 
 def is_shown_after_quiz(parts: Iterable[Part], quiz: str, scene: str) -> bool:

@@ -47,6 +47,7 @@ from learnetcd_lessons.grading.folder import (
     strip_task_comment,
     subfolder_name,
 )
+from learnetcd_lessons.grading.late_files import CLIENT_FILE
 from learnetcd_lessons.grading.progress import Progress
 from learnetcd_lessons.terminal.cell_runner import Output
 from learnetcd_lessons.terminal.output import answer_with_output, outputs
@@ -281,11 +282,22 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
     texts = []
     answers: list[str] = []
     latest: Exercise | None = None
+    predicted = lesson.predicted_cells(part for _, part in parts)
     for owner, part in parts:
         label = f"Answer {len(answers) + 1}"
         match part:
             case lesson.ExercisePart(name):
                 latest = owner.owner_of(name).exercise(name)
+            case lesson.Cell(code) if part in predicted.values():
+                texts.append(indent(code))
+                continue
+            case lesson.Prose(text, fold) if part.is_answer:
+                texts.append(_refer_to_answer(fold, label))
+                cell = predicted.get(part)
+                output = format_cell_output(outputs(owner).get(cell)) if cell else ""
+                answer = format_markdown(f"{label}:\n\n{lesson.outside_notebook(text)}")
+                answers.append(f"{answer}\n\n{output}".rstrip())
+                continue
         if solution := owner.solution_in(part):
             solved = latest
             if isinstance(part, lesson.Source):
@@ -295,26 +307,35 @@ def chapter_text(chapter: Chapter | unnumbered.UnnumberedPage, progress: Progres
                 advice = f"To see it, solve or skip {name_of(id_)}."
                 texts.append(wrap_prose(f"({solution.fold}. {advice})"))
                 continue
-            texts.append(
-                wrap_prose(f"({solution.fold}. See {label.lower()}, at the end of the chapter.)")
-            )
+            texts.append(_refer_to_answer(solution.fold, label))
             answers.append(format_markdown(f"{label}:\n\n{solution.text}"))
             continue
         texts.append(part_text(owner, part, progress))
         if isinstance(part, lesson.Suggestion):
-            texts.append(f"({label} is at the end of the chapter.)")
+            texts.append(_refer_to_answer("Answer", label))
             answers.append(format_markdown(f"{label}:\n\n{answer_with_output(owner, part)}"))
     if answers:
         texts.insert(-1, "\n\n".join(["## Answers", *answers]))  # before the next chapter's link
     return "\n\n".join(texts)
 
 
+def _refer_to_answer(fold: str, label: str) -> str:
+    if fold.startswith("Answer"):
+        return f"({label} is at the end of the chapter.)"
+    return wrap_prose(f"({_as_sentence(fold)} See {label.lower()}, at the end of the chapter.)")
+
+
+def _as_sentence(label: str) -> str:
+    return label if label.endswith("?") else f"{label}."
+
+
 def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) -> str:
     """Render one part."""
     lessons_dir = progress.folder if progress else None
     match part:
-        case lesson.Prose(text):
-            return format_markdown(lesson.outside_notebook(text))
+        case lesson.Prose(text, fold):
+            lead = f"{_as_sentence(fold)}\n\n" if fold else ""
+            return format_markdown(lead + lesson.outside_notebook(text))
         case lesson.Cell() if part.is_interactive:
             return "    (The notebook has a slider here: learnetcd lab)"
         case lesson.Cell() if part.imports("matplotlib") and part in outputs(chapter):
@@ -327,6 +348,8 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
             return f"{format_markdown(part.prompt)}\n\n{indent(part.cell.code)}"
         case lesson.Cell(code):
             output = format_cell_output(outputs(chapter).get(part))
+            if part.client_program:
+                output += f"\n\n{_client_file_text(chapter, lessons_dir)}"
             return f"{indent(code)}\n\n{output}".rstrip()
         case lesson.TerminalPart(_, text) if part.label:
             return indent(f"[{part.label}]\n{text}")
@@ -356,6 +379,13 @@ def part_text(chapter: Chapter, part: lesson.Part, progress: Progress | None) ->
         case lesson.ExercisePart(name):
             owner = chapter.owner_of(name)
             return exercise_text(owner, owner.exercise(name), lessons_dir)
+
+
+def _client_file_text(chapter: Chapter, lessons_dir: Path | None) -> str:
+    """A terminal has no cell to edit, so the program is also in a file."""
+    file = f"{subfolder_name(lessons_dir, chapter)}/{CLIENT_FILE}"
+    lead = "Your lessons folder has this program in a file. Edit it there, and check it with:"
+    return f"{wrap_prose(lead)}\n\n    learnetcd check client {file}"
 
 
 def quiz_text(chapter: Chapter, quiz: Quiz) -> str:

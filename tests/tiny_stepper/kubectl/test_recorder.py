@@ -74,6 +74,16 @@ def test_a_list_is_not_ascribed_to_a_controller_that_creates_an_object_meanwhile
         assert log.cause_of(api.Range(api.only("/registry/deployments")), 15)[0] == "kubectl"
 
 
+def test_an_update_is_not_ascribed_to_a_create_of_the_same_name(tmp_path):
+    with closing(AuditLog(tmp_path)) as log:
+        calls = call("kubectl/v1", 10, 20, "create") + call(CONTROLLER, 10, 20)
+        calls += call("kubectl/v1", 30, 40, "create", subresource="eviction")
+        (tmp_path / "audit.log").write_text(calls)
+        log.read(since=0)
+        actors = [log.cause_of(UPDATE, time)[0] for time in (15, 35)]
+    assert actors == ["deployment-controller", "kubectl"]
+
+
 @pytest.mark.outside
 def test_a_request_waits_for_the_status_of_its_call(monkeypatch):
     monkeypatch.setattr(

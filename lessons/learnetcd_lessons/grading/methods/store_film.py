@@ -67,6 +67,8 @@ def film(
             replay.take(pair.found.record)
         call = _choose(calls, pair.found, blamed if pair is mistake else "")
         code = view_of(call, "").without_decisive_line() if call else NOT_CALLED
+        if call and pair is mistake and (text := _wrong_assignment(pair, call)):
+            code = view_of(call, "", text)
         yours.take(pair.found, pair.theirs)
         etcds.take(pair.expected, pair.ours)
         caption = _last_caption(difference) if pair is pairs[-1] else _caption(pair, mistake)
@@ -97,6 +99,20 @@ def _choose(calls: list[Call], step: Step, blamed: str) -> Call | None:
         if named := [call for call in calls if call.function == name]:
             return named[-1]
     return calls[0] if calls else None
+
+
+def _wrong_assignment(pair: StepPair, call: Call) -> str:
+    """The text of the line that has left a wrong number in the store or its watcher, if any."""
+    if not pair.theirs:
+        return ""
+    is_wrong = {
+        "compact_revision": pair.theirs.compact_revision != pair.ours.compact_revision,
+        "revision": pair.theirs.revision != pair.ours.revision,
+        "next_revision": pair.theirs.positions != pair.ours.positions,
+    }
+    names = (name for name in is_wrong if is_wrong[name])
+    texts = (f"self.{name} {operator} " for name in names for operator in ("=", "+="))
+    return next(filter(call.has_run, texts), "")
 
 
 def _last_caption(difference: Difference) -> str:

@@ -113,8 +113,8 @@ def _could_cause(call: Call, request: object) -> bool:
             # An update states the resourceVersion that it expects, but a patch does not.
             stated = target.get("resourceVersion") or str(expected)
             fits = call.verb in WRITES and stated == str(expected)
-            if expected and call.verb == "create" and "name" not in target:
-                return False  # a new Pod has no name yet, but it is not this older object
+            if expected and call.verb == "create" and "subresource" not in target:
+                return False  # only creating a Pod's binding, say, changes an existing object
         case api.Range(api.Keys(key)):
             is_list = parse_key(key.encode("latin-1", "replace")) is None
             fits = call.verb in LISTS if is_list else call.verb != "watch"
