@@ -317,7 +317,7 @@ def test_a_wrong_quiz_answer_names_the_belief_and_a_run_that_refutes_it(lessons_
     path.write_text(answer_sheet.with_answer(path.read_text(), number, "ABC"[wrong]))
     verdict = grade(lessons_dir, "3.quiz")
     assert "Common misconception: A split vote is a split brain." in verdict.sentence
-    assert "learnetcd tui --scene split" in verdict.sentence
+    assert "learnetcd tui --scenario split" in verdict.sentence
 
 
 def test_right_quiz_answers_pass(lessons_dir: Path):

@@ -118,7 +118,7 @@ LONG = (
     "checks/raft_lab/test_stages.py::test_the_variations_that_some_mistakes_build_on",
     "lab/test_class_proxy.py::test_a_class_votes_through_a_proxy[root",
     "lab/test_stage.py::test_the_stage_is_small_readable_and_steady[1366",
-    "lessons/test_last_notebook.py::test_each_projects_cell",
+    "lessons/test_last_notebook.py::test_the_cell_of_the_project_pre_vote_shows_its_reward",
     # These run only etcd's own programs, to confirm the recordings that ours are compared with.
     "oracle/test_ctl_cases.py::test_auth_command_output_matches_the_recording[theirs on theirs",
     "oracle/test_ctl_cases.py::test_output_matches_the_recording[theirs",
