@@ -11,6 +11,7 @@ from learnetcd.tiny_stepper.frontends.scenarios.scenes.clients import (
 from learnetcd.tiny_stepper.frontends.scenarios.scenes.steps import (
     S1,
     S2,
+    S3,
     elect,
     leads,
     start_store,
@@ -120,6 +121,35 @@ def v3_lease_new_leader(driver: Driver) -> Script:
         not stored(driver, S2),
         driver.now_ms >= elected_ms + 2000,
         about="expire",
+    )
+
+
+@scene("An expired lease behind a partition", v3=True, picture=DATA)
+def dead_service(driver: Driver) -> Script:
+    """Serializable reads at a partitioned member keep returning a key whose lease has expired."""
+    oak = Client(driver, "Oak")
+    yield from start_store(driver)
+    yield from oak.call(Grant(2, id=7))
+    yield from oak.call(Put("web/oak", "10.0.0.1", lease=7))
+    driver.say("Oak's address is attached to a lease. Can anyone read it after the lease expires?")
+    yield from driver.isolate(S3)
+    driver.say("A network partition isolates S3, and Oak crashes.", labels={"Oak": "crashed"})
+    yield from _await_expiry(driver, "web/oak", S2)
+    driver.say(
+        "The lease expires. S1 and S2 delete the address, but S3 never hears of it.",
+        not stored(driver, S1),
+        not stored(driver, S2),
+        "web/oak" in stored(driver, S3),
+        why=THROUGH_THE_LOG,
+        about="revoke",
+    )
+    read = yield from Client(driver, "Ann", S3).get("web/oak", is_local=True)
+    driver.say(
+        "Ann's serializable read at S3 still returns the address of the dead server.",
+        read.value == "10.0.0.1",
+        why="A serializable read asks no other member. A linearizable one would time out here.",
+        about="range",
+        is_key=True,
     )
 
 
