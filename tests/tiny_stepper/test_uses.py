@@ -113,6 +113,21 @@ def test_a_fault_after_going_back_is_saved_and_reopened(tmp_path):
     ("use", "naive", "steps", "end"),
     [
         ("lock", False, [["kill", "S1"], None, ["pause", "Bob"], ["resume", "Bob"]], "holds"),
+        (
+            "lock",
+            False,
+            [
+                None,
+                ["cut", "Alice"],
+                None,
+                None,
+                ["heal", "Alice"],
+                None,
+                None,
+                ["resume", "Alice"],
+            ],
+            "holds",
+        ),
         ("queue", True, [["kill", "S3"], None, None], "is BROKEN"),
     ],
 )

@@ -30,6 +30,8 @@ class Fault(NamedTuple):
     lasts_s: float = inf
     is_users: bool = False
     """Once a user has acted on a target, the other faults leave it alone."""
+    insists: bool = False
+    """It strikes even then, as a use's fault did in the saved runs of version 1."""
 
 
 class Place(NamedTuple):

@@ -255,7 +255,8 @@ class Runner:
             self._strike(fault, cause)
 
     def _strike(self, fault: Fault, cause: Event | None) -> None:
-        if self.is_over or (fault.target in self._users_targets and not fault.is_users):
+        gives_way = fault.target in self._users_targets and not (fault.is_users or fault.insists)
+        if self.is_over or gives_way:
             return
         if fault.is_users:
             self._users_targets.add(fault.target)
@@ -268,7 +269,8 @@ class Runner:
         if cause and cause.actor == event.actor and cause.intent:
             event = replace(event, text=f"{event.text} when about to {cause.intent}")
         if fault.lasts_s < inf:
-            self._schedule(Fault(ENDINGS[fault.verb], event.actor, "", delay_s=fault.lasts_s))
+            ending = Fault(ENDINGS[fault.verb], event.actor, "", insists=fault.insists)
+            self._schedule(ending._replace(delay_s=fault.lasts_s))
         self.emit(replace(event, fault=fault))
         process = self.processes.get(fault.target)
         while process and process.held_lines and not process.is_frozen:

@@ -32,16 +32,19 @@ def open_client(
 ) -> tuple[Run, Callable[..., RunApplication]]:
     """Play a saved run, or else search, and show the run that fails or the one without faults."""
     path = user_path(args.scenario) if args.scenario else None
-    build = partial(ClientApplication, path=path, reopening=("--scenario", args.scenario, *options))
+    build: Callable[..., RunApplication] = partial(
+        ClientApplication, reopening=("--scenario", args.scenario, *options)
+    )
+
     if name := saved_tiny_run(args):
         run, notice = read_client_run(user_path(name), path, folder)
-        return run, partial(build, notice=notice)
+        return run, partial(build, path=path, notice=notice)
     assert path
     search = FaultSearch(read_system(path), folder, seed, MAX_RUNS)
     runs = search.run()
     for _ in islice(runs, RUNS if args.narrate else OPENING_RUNS):
         pass
-    return SystemRun.found_by(search), partial(build, search=search, runs=runs)
+    return SystemRun.found_by(search), partial(build, path=path, search=search, runs=runs)
 
 
 class ClientApplication(SystemApplication):

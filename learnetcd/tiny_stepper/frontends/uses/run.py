@@ -159,13 +159,20 @@ class UseRun(SystemRun):
     """One of the seven uses, under the fault that it must survive."""
 
     def __init__(
-        self, use: str, folder: Path | None = None, seed: int = 1, *, naive: bool = False
+        self,
+        use: str,
+        folder: Path | None = None,
+        seed: int = 1,
+        *,
+        naive: bool = False,
+        insists: bool = False,
     ) -> None:
         system = read_use_file(use, naive=naive)
         self.use = use
         self._places: dict[bool, Bookmark] = {}
         """Where `switch` has left the naive version (True) and the correct one."""
-        super().__init__(system, DEMOS[use].plan(DEMOS[use].default_fault), folder, seed)
+        plan = DEMOS[use].plan(DEMOS[use].default_fault)
+        super().__init__(system, tuple(one._replace(insists=insists) for one in plan), folder, seed)
 
     @property
     def is_naive(self) -> bool:

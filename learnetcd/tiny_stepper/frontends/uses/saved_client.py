@@ -22,9 +22,13 @@ MAX_SECONDS = 86_400
 
 
 def write_client_run(run: SystemRun, path: Path) -> None:
-    """Save the search's faults, and the user's."""
+    """Save the search's faults and the user's, without defaults: JSON has no infinity."""
     faults = [
-        {name: value for name, value in fault._asdict().items() if value != inf}
+        {
+            name: value
+            for name, value in fault._asdict().items()
+            if value != Fault._field_defaults.get(name)
+        }
         for fault in (*run.own_faults, *run.plan)
     ]
     document = {

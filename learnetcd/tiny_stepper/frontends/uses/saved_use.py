@@ -25,6 +25,7 @@ def write_use(run: UseRun, path: Path) -> None:
         "use": run.use,
         "naive": run.is_naive,
         "seed": run.seed,
+        "insists": any(fault.insists for fault in run.plan),
         "steps": [moment.fault for moment in run.moments[1:]],
         "end": run.moments[-1].step.caption,
     }
@@ -43,14 +44,19 @@ def read_use(path: Path, folder: Path | None) -> tuple[UseRun, str]:
         faults = [UseFault(*fault) if fault else None for fault in saved["steps"]]
     except ValueError, TypeError, KeyError, OverflowError:
         raise UserError(f"{path} is damaged. Expected a use and its steps on line 2.") from None
-    run = UseRun(use, folder, seed, naive=bool(naive))
+    run = UseRun(
+        use, folder, seed, naive=bool(naive), insists=bool(saved.get("insists", version == "1"))
+    )
+    impossible = []
     for fault in faults:
         if fault is None:
             run.next()
         elif _approach(run, fault):
             run.inject(fault)
         else:
-            return run, "The saved run stops here, because its next fault is impossible."
+            impossible.append(f"{fault.verb} {fault.target}")
+    if impossible:  # its program has already finished, say
+        return run, f"These saved faults are no longer possible: {', '.join(impossible)}."
     is_same = run.step.caption == end or version != VERSION
     if version != VERSION and str(end).startswith("The guarantee"):  # only its verdict compares
         run.finish()
