@@ -203,7 +203,7 @@ def test_a_submitted_answer_is_recognized_by_its_name_alone(id_):
 
 def test_unsolved_store_methods_leave_rafts_folds_in_place(tmp_path):
     my_etcd.build(tmp_path, {})
-    assert len(read_sources(tmp_path / "my_etcd").folds) == 6
+    assert len(read_sources(tmp_path / "my_etcd").folds) == 10
 
 
 @pytest.mark.parametrize(
