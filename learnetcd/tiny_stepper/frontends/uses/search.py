@@ -13,7 +13,7 @@ The number of runs is the budget, so the same seed finds the same faults on ever
 from collections import Counter, deque
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from itertools import pairwise
+from itertools import dropwhile, pairwise
 from math import inf
 from pathlib import Path
 from random import Random
@@ -202,7 +202,8 @@ class FaultSearch:
         if not options:
             return plan
         # A program that has just suffered a fault is in the least usual state.
-        victim = last.target if last else ""
+        # But if it has then left the work to another, everything depends on that one.
+        victim = _successor(events[start:], last.target) if last else ""
         weights = [
             2**-cost * (4 if one[0].target == victim else 1) for cost, one in options.values()
         ]
@@ -247,6 +248,14 @@ def anchored(events: Sequence[Event], number: int) -> Fault:
     text = events[number].opening
     count = sum(event.text.startswith(text) for event in events[: number + 1])
     return Fault("kill", "", text, count)
+
+
+def _successor(events: Sequence[Event], name: str) -> str:
+    """Whoever calls the outside next once a program has finished, or else that program."""
+    later = dropwhile(
+        lambda one: (one.kind, one.actor, one.has_failed) != ("exit", name, False), events
+    )
+    return next((event.actor for event in later if event.kind == "result"), name)
 
 
 def _moment(event: Event) -> tuple[object, ...]:
