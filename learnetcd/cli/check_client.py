@@ -3,6 +3,9 @@
 import sys
 from argparse import Namespace
 from collections.abc import Iterator
+from pathlib import Path
+
+from platformdirs import user_cache_path
 
 from learnetcd.errors import UserError
 from learnetcd.recipes.demo.demos import use_file
@@ -28,10 +31,23 @@ def run(args: Namespace) -> int:
     if report.held:
         print(f"That is not a proof. For a longer search, add --runs {5 * search.budget}.")
         return 0
-    options = ["--seed", str(args.seed)] if args.seed != 1 else []
-    command = shell_command("learnetcd", "tui", "--scenario", args.file, *options)
+    try:
+        options = [str(save_failure(search, Path(args.file).stem))]
+    except OSError:  # the TUI can find it again
+        options = ["--seed", str(args.seed)]
+    command = shell_command("learnetcd", "tui", *options, "--scenario", args.file)
     print(f"\nTo step through it: {command}")
     return 1
+
+
+def save_failure(search: FaultSearch, name: str) -> Path:
+    """Keep the failing run, so that the TUI need not search. It stays out of the user's folder."""
+    from learnetcd.tiny_stepper.frontends.uses.run import SystemRun  # lazy: it draws
+    from learnetcd.tiny_stepper.frontends.uses.saved_client import write_client_run
+
+    path = user_cache_path("learnetcd", ensure_exists=True) / f"{name}.run"
+    write_client_run(SystemRun.found_by(search), path)
+    return path
 
 
 def with_progress(search: FaultSearch) -> Iterator[None]:

@@ -1,6 +1,8 @@
 """`learnetcd check client`: the search, its story, and its messages for mistakes."""
 
 import re
+import shlex
+from pathlib import Path
 from textwrap import dedent, indent
 from uuid import uuid4
 
@@ -11,6 +13,7 @@ from learnetcd import UserError, check_client, cli
 from learnetcd.recipes.demo.demos import DEMOS, read_use_file
 from learnetcd.recipes.system.definition import System, read_system
 from learnetcd.recipes.system.history import Fault
+from learnetcd.tiny_stepper.frontends.uses.saved_client import read_client_run
 from learnetcd.tiny_stepper.frontends.uses.search import FaultSearch
 from learnetcd.tiny_stepper.frontends.uses.simulation import Simulation, simulated_sources
 from tests.support.paths import ROOT
@@ -33,12 +36,16 @@ def finished(search, **options):
     return search.result
 
 
-def test_the_command_tells_the_story_of_the_duplicate_invoice(capsys):
+def test_the_command_tells_the_story_of_the_duplicate_invoice(capsys, monkeypatch, tmp_path):
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path))
     assert cli.main(["check", "client", str(ROOT / "examples/cron.py")]) == 1
     story = capsys.readouterr().out
     assert story.startswith("BROKEN: no invoice is sent twice.\n1 fault is enough")
     steps = ["Ann calls Mailer.send(1)", "Ann is killed", "runs out", "Bob calls Mailer.send(1)"]
     assert sorted(steps, key=story.index) == steps
+    saved, _, file = shlex.split(story.partition("learnetcd tui ")[2])
+    run, warning = read_client_run(Path(saved), Path(file), None)
+    assert (run.step.verdict.held, warning) == (False, "")
 
 
 def test_an_idempotent_mailer_fixes_it(tmp_path):
@@ -142,7 +149,7 @@ def test_the_search_finds_a_reported_bug_whose_fix_survives_the_same_faults(bug)
 
 def test_the_manuals_story_and_its_two_fixes_are_true(tmp_path):
     manual = (ROOT / "docs/your-client.md").read_text()
-    program, story, send, final, _ = re.findall(
+    program, story, send, final, *_ = re.findall(
         r"```(?:py|console)\w*\n(.*?)```", manual, re.DOTALL
     )
     path = tmp_path / "cron.py"

@@ -7,7 +7,6 @@ import pytest
 from learnetcd import UserError, cli
 from learnetcd.recipes.demo.demos import DEMOS
 from learnetcd.tiny_stepper.frontends.uses.run import SystemRun, UseRun
-from learnetcd.tiny_stepper.frontends.uses.steps import UseFault
 from learnetcd_tui.app.client_application import open_client
 from learnetcd_tui.app.use_application import UseApplication, open_use
 from learnetcd_tui.narrate_tiny import Narrator
@@ -36,10 +35,12 @@ def test_the_naive_version_is_one_key_away_and_a_fault_asks_whom_it_hits():
         assert "put()" in user.screen
         await user.type("escape", "enter")
         assert "sends put /services/web/web1" in user.screen
+        assert "0.00 s" in user.screen, "the members have the programs' clock"
         await user.type("escape", "K")
         assert "one of etcd's members" in user.screen
         await user.type("web2", "enter", "o", "o")
         assert "web2 is killed" in user.screen
+        assert "U restart" in user.screen
         await user.type("home")
         assert "(kill web2) is ahead" in user.screen
         await user.type("0", "end")
@@ -73,6 +74,8 @@ def test_saving_a_fix_searches_again_and_a_mistake_names_its_line(tmp_path):
     async def scenario(user):
         await user.type("end")
         assert "BROKEN" in user.screen
+        path.write_text(text.replace("day > 3", "day > 4"))
+        await wait_for(user, "edit 1 has been tried")
         path.write_text(text.replace("await mailer.send", "mailer.send"))
         await wait_for(user, "without `await`")
         path.write_text(text.replace("self.sent.append(day)", "self.sent = [*{*self.sent, day}]"))
@@ -98,12 +101,11 @@ def test_a_run_of_ones_own_file_is_saved_without_its_code(tmp_path):
         open_use(parse(saved, "--scenario", path))
 
 
-def test_a_later_find_waits_while_the_user_has_faults():
+def test_a_later_find_waits_for_a_key():
     found, build = open_use(parse("--scenario", ROOT / "examples/cron.py"))
     run = SystemRun(found.system, (), None, 1, size=1)
-    run.inject(UseFault("cut", "Bob"))
     application = build(run, animates=False)
-    application._show("", found, is_edit=False)
+    application._show("", found)
     assert application.use is run
     application.start_again()
     assert application.use is found

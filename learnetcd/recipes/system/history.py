@@ -1,6 +1,7 @@
 """What goes into a run of a system, and what comes out: faults, events and a verdict."""
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from math import inf
 from typing import Literal, NamedTuple
@@ -9,9 +10,22 @@ type Verb = Literal["kill", "pause", "cut", "resume", "heal", "lose", "compact"]
 """`resume` also restarts what was killed, and `lose` loses the response to a request."""
 
 type Kind = Literal[
-    "start", "print", "request", "response", "call", "result", "exit", "fault", "expiry", "election"
+    "start",
+    "print",
+    "request",
+    "response",
+    "notice",
+    "call",
+    "result",
+    "exit",
+    "fault",
+    "expiry",
+    "election",
 ]
-"""A `request` is about to go to etcd, and a `call` to the outside, which gives it a `result`."""
+"""A `request` is about to go to etcd, and a `call` to the outside, which gives it a `result`.
+
+A `notice` is what a watch delivers.
+"""
 
 ENDINGS: dict[Verb, Verb] = {"kill": "resume", "pause": "resume", "cut": "heal"}
 LEADER = "etcd's leader"
@@ -57,6 +71,8 @@ class Event:
     is_routine: bool = False
     """A fault can strike here, but a story leaves it out."""
     is_write: bool = False
+    is_serializable: bool = False
+    """Whether it is a read that a lagging member may answer."""
     intent: str = ""
     """What its actor is about to do, if it is a `request` or a `call`."""
     fault: Fault | None = None
@@ -79,6 +95,20 @@ class Event:
 def about_to(kind: Kind, name: str, intent: str, label: str = "") -> Event:
     """The last moment at which a fault can prevent a request or a call."""
     return Event(kind, name, f"{name} is about to {intent}", label, is_routine=True, intent=intent)
+
+
+def missed_writes(events: Sequence[Event]) -> list[int]:
+    """The positions of the writes that a program or a member may have missed through a fault."""
+    suffering: set[str] = set()
+    positions = []
+    for at, event in enumerate(events):
+        if event.fault and event.fault.verb in ENDINGS:
+            suffering.add(event.actor)
+        elif event.fault and event.fault.verb in ENDINGS.values():
+            suffering.discard(event.actor)
+        elif event.is_write and not event.has_failed and suffering:
+            positions.append(at)
+    return positions
 
 
 @dataclass(frozen=True, slots=True)

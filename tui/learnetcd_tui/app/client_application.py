@@ -24,7 +24,7 @@ OPENING_RUNS = 10
 """The search makes these before the TUI opens, and the others behind it."""
 MAX_RUNS = 10 * RUNS
 POLL_S = 0.3
-WAITING = "The search has found a failure. Press 0 to see it, without your own faults."
+WAITING = "The search has found a failure. Press 0 to see it{}."
 
 
 def open_client(
@@ -65,7 +65,9 @@ class ClientApplication(SystemApplication):
         self._path, self._search, self._runs = path, search, runs
         self._seen = self._tried = self._read()
         self._waiting: SystemRun | None = None
-        """A failure that was found while the user tried faults of their own."""
+        """A failure that the search has found behind the run on the screen."""
+        self._edits = 0
+        self.pane.use_spare_room(False)  # a user's labels are long, so the timeline needs it
         self.saver = SystemSaver(self, write_client_run, reopening)
         self.player.notice = notice
         self.status = _describe(search) if search else ""
@@ -79,7 +81,7 @@ class ClientApplication(SystemApplication):
     def start_again(self) -> None:
         """Go to a failure that has been waiting, if any."""
         if self._waiting:
-            self._show("", self._waiting, is_edit=True)
+            self._show("", self._waiting, is_asked_for=True)
         super().start_again()
 
     def _begin(self, work: Callable[[], None]) -> None:
@@ -95,6 +97,8 @@ class ClientApplication(SystemApplication):
         previous, self._seen = self._seen, self._read()
         if self._seen == previous and self._seen not in (self._tried, b""):
             self._tried = self._seen
+            self._edits += 1
+            self._show(f"Trying your edit {self._edits} ...")
             self._begin(self._search_again)
 
     # These run in the worker's thread.
@@ -111,8 +115,11 @@ class ClientApplication(SystemApplication):
         except UserError as error:
             self._report(f"{error}\nThis run still has your earlier code.")
             return
-        self._report(_describe(search), run, is_edit=True)
-        if not search.found_in:
+        if search.found_in:
+            status = f"Your edit {self._edits} has been tried, and fails {_cause(run, old)}."
+            self._report(status, run, is_asked_for=True)
+        else:
+            self._report(_describe(search), run, is_asked_for=True)
             self._continue(search, runs)
 
     def _continue(self, search: FaultSearch, runs: Iterable[None]) -> None:
@@ -126,23 +133,35 @@ class ClientApplication(SystemApplication):
         else:
             self._report(_describe(search), run)
 
-    def _report(self, status: str, run: SystemRun | None = None, *, is_edit: bool = False) -> bool:
+    def _report(
+        self, status: str, run: SystemRun | None = None, *, is_asked_for: bool = False
+    ) -> bool:
         """Return False if nobody is interested any longer."""
         if get_current_worker().is_cancelled:
             return False
         with suppress(RuntimeError):  # the user has just quit
-            self.call_from_thread(self._show, status, run, is_edit=is_edit)
+            self.call_from_thread(self._show, status, run, is_asked_for=is_asked_for)
         return True
 
-    def _show(self, status: str, run: SystemRun | None, *, is_edit: bool) -> None:
+    def _show(
+        self, status: str, run: SystemRun | None = None, *, is_asked_for: bool = False
+    ) -> None:
+        """Only a key or a saved edit replaces the run on the screen."""
         self.status, self._waiting = status, None
-        if run and self.use.own_faults and not is_edit:
-            self.status, self._waiting = WAITING, run
+        if run and not is_asked_for:
+            self.status = WAITING.format(", without your own faults" if self.use.own_faults else "")
+            self._waiting = run
         elif run:
             run.finish()
             self.open(run)
         if self.screen_stack:
             self.redraw()
+
+
+def _cause(run: SystemRun, old: SystemRun) -> str:
+    if not run.plan:
+        return "without any fault"
+    return "under the same fault" if set(run.plan) <= set(old.plan) else "under another fault"
 
 
 def _describe(search: FaultSearch) -> str:

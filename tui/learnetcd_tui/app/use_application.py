@@ -99,7 +99,9 @@ class SystemApplication(RunApplication):
         """Below the caption goes the reason, and what to do next."""
         state = super().screen_state()
         if self._is_inside:
-            return replace(state, hint="", keys=(keys.NEXT, keys.BACK, RETURN, keys.QUIT))
+            now_ms = state.view.beat.after.now_ms - self.use.moments[0].narration.start_ms
+            inside = (keys.NEXT, keys.BACK, RETURN, keys.QUIT)
+            return replace(state, hint="", clock=f"{now_ms / 1000:.2f} s", keys=inside)
         step = self.use.step
         hints = [keys.BACK] if step.verdict else [keys.NEXT, keys.BACK]
         hints += self.version_hints()
@@ -112,8 +114,10 @@ class SystemApplication(RunApplication):
         if any(call.member == "etcd" for call in step.calls):
             hints.append(KeyHint(RAFT.name, RAFT.label, RAFT.short))
         for key, verb in FAULT_KEYS.items():
-            if self._targets(verb):
-                hints.append(KeyHint(key.name, key.label, key.short))
+            if targets := self._targets(verb):
+                is_dead = UseFault("kill", targets[0]) not in step.faults
+                text = "restart" if verb == "resume" and is_dead else key.short
+                hints.append(KeyHint(key.name, key.label, text))
         invitation = self.invitation() if step.verdict else ""
         ahead = self.use.moments[state.view.number + 1 :]
         if fault := next((moment.fault for moment in ahead if moment.fault), None):

@@ -46,9 +46,13 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[BoardArrow, Path]:
             corners = [(near, start), (far, start), (far, end), (near, end)]
         elif all(end in tiles for end in ends):
             source, target = (tiles[end] for end in ends)
+            columns = {tile.first for tile in board.tiles if tile.id in ends}
             if board.is_timeline and _are_stacked(source, target):
                 continue  # a detour would run into the next event
-            if arrow.starts_vertically:
+            if board.is_timeline and arrow.starts_vertically and len(columns) == 1:
+                # A neighbor that has been widened leaves only the middle of the column free.
+                corners = _route_straight(source, target, layout.middle(*columns))
+            elif arrow.starts_vertically:
                 corners = _route_between_tiles(target, source, tiles.values())[::-1]
             else:
                 corners = _route_between_tiles(source, target, tiles.values())
@@ -63,6 +67,12 @@ def route_arrows(board: Board, layout: BoardLayout) -> dict[BoardArrow, Path]:
 def _are_stacked(one: Box, other: Box) -> bool:
     """Whether two tiles touch, one above the other."""
     return abs(one.y - other.y) == one.height and one.x <= other.right and other.x <= one.right
+
+
+def _route_straight(source: Box, target: Box, x: int) -> Path:
+    if target.y > source.y:
+        return [(x, source.bottom), (x, target.y)]
+    return [(x, source.y), (x, target.bottom)]
 
 
 def _route_between_tiles(source: Box, target: Box, tiles: Iterable[Box]) -> Path:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from learnetcd.errors import UserError
 from learnetcd.hooks import arguments, notebook
 from learnetcd.recipes.system.definition import Names, read_system, system_of
+from learnetcd.recipes.system.history import missed_writes
 from learnetcd.recipes.system.mistakes import quote
 from learnetcd.tiny_stepper.frontends.uses.search import RUNS, FaultSearch
 from learnetcd.util.text import count, user_path
@@ -19,6 +20,7 @@ if TYPE_CHECKING:
 
 MAX_LINES = 12
 LINES_BEFORE_FAULT = 2
+MAX_WRITES = 6
 STILL_DEAD = "If the final guarantee cannot hold without {name}, let it ask `fault_of({name!r})`."
 
 
@@ -52,12 +54,15 @@ class ClientReport:
         return "\n".join(lines)
 
     def _story(self) -> Iterator[str]:
-        """All faults, what has led up to the first, and the latest events."""
+        """All faults, what has led up to the first, the writes during them, and the end."""
         events = [event for event in self._search.result.events[1:] if not event.is_routine]
+        victims = {event.actor for event in events if event.fault}
+        events = [event for event in events if event.kind != "notice" or event.actor in victims]
         faults = [at for at, event in enumerate(events) if event.fault or event.kind == "expiry"]
         start = max(0, faults[0] - LINES_BEFORE_FAULT) if faults else 0
         shown = {*faults, *range(start, faults[0] if faults else 0)}
         shown.update(range(max(start, len(events) - max(3, MAX_LINES - len(shown))), len(events)))
+        shown.update(missed_writes(events)[-MAX_WRITES:])
         for at, event in enumerate(events):
             if at in shown:
                 line = f" (line {event.place.line})" if event.place else ""

@@ -1,7 +1,7 @@
 """What etcd does in a run of a system, as events. Their words fit any program."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from learnetcd.recipes.system.history import Event, Verb, about_to
 from learnetcd.tiny.v3 import api
@@ -27,6 +27,7 @@ MEMBER_FAULTS = {
     "cut": ("is cut off from the other members", "cut off"),
     "heal": ("is reconnected", "back"),
 }
+MAX_NAMED_KEYS = 3
 RANDOM_OR_PADDING = re.compile(r"\b0{4,}(?=\d)|(?P<id>\b(?=\d*[a-f])[0-9a-f]{8,}\b)")
 
 
@@ -65,12 +66,19 @@ def response_event(request: Request, *, is_direct: bool) -> Event:
             action = "sends a transaction whose condition is false"
             outcome = "false"
     elif isinstance(message, api.Range):
-        values = [text_of(kv.value) for kv in response.v3.results[0].kvs]
+        found = response.v3.results[0].kvs
+        values = [text_of(kv.value) for kv in found]
         is_one = message.keys == api.only(message.keys.start)
         outcome = "".join(map(repr, values)) or "nothing" if is_one else count(len(values), "key")
         action += f", and finds {outcome}"
+        if not is_one and 0 < len(found) <= MAX_NAMED_KEYS:
+            action += f" ({', '.join(text_of(kv.key) for kv in found)})"
     elif isinstance(message, api.Watch):
         outcome = f"from {message.start_revision}"
+    elif isinstance(message, api.Put) and is_direct:
+        label += f" {text_of(message.key)}"
+    elif isinstance(message, api.Delete) and is_direct:
+        label += f" {text_of(message.keys.start)}"
     is_lease = isinstance(message, api.Grant | api.Renew) and not has_failed
     if isinstance(message, api.Revoke) and has_failed:  # the client ignores that
         is_lease = True
@@ -78,12 +86,26 @@ def response_event(request: Request, *, is_direct: bool) -> Event:
         "response",
         request.client,
         f"{request.client} {_plain(action)}",
-        label,
+        _plain(label),
         _plain(outcome),
         has_failed,
         is_routine=is_lease or not (is_direct or is_write),
         is_write=is_write,
+        is_serializable=isinstance(message, api.Range) and message.serializable,
     )
+
+
+def notice_events(name: str, notice: api.Notice) -> Iterator[Event]:
+    """A program's own watch has delivered changes, or has failed."""
+    if notice.kind == "compacted":
+        text = f"{name}'s watch fails, because the revisions that it needs are compacted"
+        yield Event("notice", name, text, "too late", has_failed=True)
+    for change in notice.events:
+        key = text_of(change.kv.key)
+        news = f"{key} = {text_of(change.kv.value)!r}"
+        if not change.kv.version:
+            news = f"that {key} is deleted"
+        yield Event("notice", name, f"{name}'s watch reports {_plain(news)}", _plain(f"sees {key}"))
 
 
 def expiry_event(owner: str, keys: Sequence[str]) -> Event:
@@ -97,6 +119,12 @@ def expiry_event(owner: str, keys: Sequence[str]) -> Event:
 def election_event(name: str) -> Event:
     """Etcd has a new leader."""
     return Event("election", name, f"etcd's members elect {name} as their leader", f"{name} leads")
+
+
+def compaction_event(revision: int) -> Event:
+    """Etcd has discarded what came before a write that no program has made."""
+    text = f"etcd compacts its history, up to another client's write at revision {revision}"
+    return Event("fault", "", text, "compacts", has_failed=True)
 
 
 def member_event(verb: Verb, name: str) -> Event:

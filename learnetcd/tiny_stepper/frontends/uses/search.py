@@ -33,6 +33,8 @@ RUNS = 100
 MAX_FAULTS = 4
 MARGIN_S = 0.005
 """Less than a request takes."""
+FAILOVER_S = 7
+"""By then, a watch has left a member that is cut off."""
 PATIENCE = 3
 """A final guarantee must still fail if the programs get this many times as long."""
 
@@ -121,7 +123,7 @@ class FaultSearch:
         """Whether some program has gone from one line or outcome to another for the first time."""
         count = len(self._behaviors)
         for name in self.system.programs:
-            own = (event for event in attempt.events if event.actor == name)
+            own = (one for one in attempt.events if one.actor == name and one.kind != "notice")
             self._behaviors.update(pairwise((*_moment(one), one.has_failed) for one in own))
         return len(self._behaviors) > count
 
@@ -168,10 +170,13 @@ class FaultSearch:
                 if other != name:  # it misses whatever follows
                     options.append(("cut", 2, (cut._replace(target=other),)))
                     options.append(("members", 2, (cut._replace(target=other + MEMBER_OF),)))
+                    reads_stale = any(one.is_serializable and one.actor == other for one in events)
+                    if reads_stale and "kill" in allowed:
+                        options.append(("members", 0, _restart_at_lagging_member(at, other)))
         elif event.kind == "result":
             options.append(("kill", 1, (at._replace(lasts_s=1),)))
         is_last = not any(later.actor == name for later in events[number + 1 :])
-        if event.kind in ("response", "result", "print") and is_last:  # it waits from now on
+        if event.kind in ("response", "notice", "result", "print") and is_last:  # it now waits
             options += [("kill", 1, (at._replace(lasts_s=inf),)), ("pause", 2, (pause,))]
         return ((cost, plan) for kind, cost, plan in options if kind in allowed)
 
@@ -256,6 +261,12 @@ def _successor(events: Sequence[Event], name: str) -> str:
         lambda one: (one.kind, one.actor, one.has_failed) != ("exit", name, False), events
     )
     return next((event.actor for event in later if event.kind == "result"), name)
+
+
+def _restart_at_lagging_member(at: Fault, name: str) -> Plan:
+    """A program sees newer values at another member, and then reads its own member's again."""
+    cut = at._replace(verb="cut", target=name + MEMBER_OF, lasts_s=FAILOVER_S + 2)
+    return cut, at._replace(verb="kill", target=name, delay_s=FAILOVER_S, lasts_s=1)
 
 
 def _moment(event: Event) -> tuple[object, ...]:

@@ -174,7 +174,7 @@ class Simulation(TinyCluster):
             for request in api.Put("~other", ""), api.Compact(self.store.revision + 1):
                 self._perform(v3_command(request, name, "another client"))
                 self._settle(lambda: self._run.moment.is_quiet, "etcd did not compact")
-            return Event("fault", "", "etcd compacts its history", "compacts", has_failed=True)
+            return events.compaction_event(self.store.revision)
         if verb == "kill" and is_up:
             self[name].crash()
         elif verb == "resume" and not is_up:
@@ -314,11 +314,17 @@ class _Call(TinyCall):
 
     async def read_chunk(self) -> bytes:
         """A cut breaks a watch's connection, so that the watch has to resume."""
+        earlier = self._notices_read
         chunk = await super().read_chunk()
         with trio.CancelScope(shield=True):  # or the chunk would be lost
             await trio.sleep(2 * LATENCY_S + STAGGER_S * self._connection.number)
         if self._connection.cuts > self._earlier_cuts:
             raise NoResponseError("the connection was lost")
+        if (process := current_process.get()) and not _helpers():
+            for notice in self._request.notices[earlier : self._notices_read]:
+                for event in events.notice_events(process.name, notice):
+                    await process.proceed()
+                    self._connection.simulation.runner.emit(event)
         return chunk
 
 

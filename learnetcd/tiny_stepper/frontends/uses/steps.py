@@ -64,6 +64,8 @@ class Narration(Simulation):
         self.is_naive = bool(use and system.execute()["NAIVE"])
         self._code = load(Path(sources.paths["v3.store"]).parents[1])
         self._sights: list[Sight] = []
+        self.start_ms = self.now_ms
+        """The members' time when the programs start."""
 
     def observe(self, event: Event, frames: Sequence[FrameType]) -> None:
         """Add a step, unless the event is routine."""

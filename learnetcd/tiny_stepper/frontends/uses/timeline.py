@@ -10,6 +10,7 @@
           Storage                               [ done ] [rejected]
 
 Only a few columns fit, so the steps that matter least to the story make way for later ones.
+An ellipsis on the axis marks their place.
 """
 
 from collections.abc import Iterator, Mapping, Sequence
@@ -18,9 +19,10 @@ from itertools import groupby
 from typing import NamedTuple
 
 from learnetcd.recipes.system.definition import System
-from learnetcd.recipes.system.history import Event, Verdict
+from learnetcd.recipes.system.history import Event, Verdict, missed_writes
 from learnetcd.tiny_stepper.frontends.uses.captions import OUTCOMES
 from learnetcd.view_model.facts.boards import build_board
+from learnetcd.view_model.labels import abbreviation, join_labels
 from learnetcd.view_model.model.board import (
     TIME_AXIS,
     Board,
@@ -40,7 +42,9 @@ ETCD = " etcd"
 OUTSIDE = " outside"
 """The IDs of two rows. No program's name begins with a space."""
 VERDICT_TONES: dict[bool | None, Tone] = {True: "good", False: "bad", None: "muted"}
-IMPORTANCE = {"expiry": 4, "fault": 4, "exit": 3, "result": 2, "print": 2}
+IMPORTANCE = {"expiry": 4, "fault": 4, "exit": 3, "result": 2, "print": 2, "notice": 0}
+ESSENTIAL = 3
+MAX_WRITES = 2
 
 
 class Sight(NamedTuple):
@@ -58,9 +62,14 @@ type Column = list[Sight]
 
 def draw_timeline(system: System, sights: Sequence[Sight], verdict: Verdict | None) -> Board:
     """Draw the steps so far."""
-    columns = _choose(_merge(sights))
+    all_columns = _merge(sights)
+    chosen = _choose(all_columns)
+    columns = [all_columns[at] for at in chosen]
     times = [f"{column[0].event.time_s:.1f} s" for column in columns]
     labels = [time if time not in times[:at] else "" for at, time in enumerate(times)]
+    for at, number in enumerate(chosen):
+        if number > 0 and number - 1 not in chosen:
+            labels[at] = f"…{labels[at]}"
     marks = [part for at, column in enumerate(columns) for part in _marks(system, column, at)]
     parts: list[Part] = []
     for name in system.programs:
@@ -87,7 +96,7 @@ def _merge(sights: Sequence[Sight]) -> list[Column]:
             previous.kind in ("start", "expiry")
             or (
                 event.kind == "print"
-                and previous.kind == "response"
+                and previous.kind in ("response", "notice")
                 and previous.actor == event.actor
             )
         )
@@ -98,11 +107,13 @@ def _merge(sights: Sequence[Sight]) -> list[Column]:
     return columns
 
 
-def _choose(columns: Sequence[Column]) -> list[Column]:
+def _choose(columns: Sequence[Column]) -> list[int]:
+    """The numbers of the columns to show."""
     calls = [(column[-1].event.actor, column[-1].event.label) for column in columns]
     latest = columns[-1][-1].event
+    relevance = _relevance(columns)
 
-    def rank(at: int) -> tuple[int, int]:
+    def rank(at: int) -> tuple[bool, int, int, int]:
         event = columns[at][-1].event
         importance = max(IMPORTANCE.get(sight.event.kind, 1) for sight in columns[at])
         if at == len(columns) - 1:
@@ -113,9 +124,33 @@ def _choose(columns: Sequence[Column]) -> list[Column]:
             importance = 5
         elif event.fault and not event.has_failed:  # the lane shows that it has ended
             importance = 0
-        return importance, at
+        return importance >= ESSENTIAL, relevance.get(at, 0), importance, at
 
-    return [columns[at] for at in sorted(sorted(range(len(columns)), key=rank)[-MAX_COLUMNS:])]
+    return sorted(sorted(range(len(columns)), key=rank)[-MAX_COLUMNS:])
+
+
+def _relevance(columns: Sequence[Column]) -> dict[int, int]:
+    """First come the writes that a fault's victim may have missed, and then what it does next."""
+    numbers = [at for at, column in enumerate(columns) for _ in column]
+    events = [sight.event for column in columns for sight in column]
+    faults = [at for at, event in enumerate(events) if event.fault]
+    if not faults or any(event.kind == "expiry" for event in events):
+        return {}  # after an expiry, the story is just as much about the successor
+    victims = {events[at].actor for at in faults}
+    own = [at for at in range(faults[0], len(events)) if events[at].actor in victims]
+    # The last write before the fault may still have been on its way to the victim.
+    earlier = [at for at, event in enumerate(events[: faults[0]]) if event.is_write]
+    writes = [*earlier[-1:], *missed_writes(events)][-MAX_WRITES:]
+    return {numbers[at]: 1 for at in own} | {numbers[at]: 2 for at in writes}
+
+
+def _label(event: Event) -> str:
+    """In a narrow column, `set_route /routes/api` becomes `set api`."""
+    if event.kind not in ("response", "notice", "result"):
+        return event.label
+    verb, *words = event.label.split(" ")
+    short = (abbreviation(word, word.rpartition("/")[2] or word) for word in words)
+    return join_labels([abbreviation(verb, verb.partition("_")[0] or verb), *short], " ")
 
 
 def _marks(system: System, column: Column, at: int) -> Iterator[Part]:
@@ -124,7 +159,7 @@ def _marks(system: System, column: Column, at: int) -> Iterator[Part]:
         event = sight.event
         id_ = f"{event.actor} at {column[0].event.time_s:.3f} {column[0].event.text}"
         tone: Tone = "bad" if event.has_failed and not event.outcome else "plain"
-        tile = Tile(id_, event.actor, at, at, event.label, tone)
+        tile = Tile(id_, event.actor, at, at, _label(event), tone)
         if event.kind == "expiry":
             yield replace(tile, id=f"lease of {id_}", row=f"{event.actor} lease", tone="bad")
         elif event.actor in system.programs:
