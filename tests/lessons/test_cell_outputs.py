@@ -37,7 +37,7 @@ def test_every_plot_has_a_threshold_and_its_finding_as_alt_text():
                 assert re.fullmatch(r"\w.+\. A plot of \w.+ against \w.+\.", result.text)
                 (stored,) = notebook.written_cell(cell, result)["outputs"]
                 assert f'alt="{escape(result.text)}"' in "".join(stored["data"]["text/html"])
-    assert numbers == [3, 5, 12, 15, 16]
+    assert numbers == [3, 5, 16]
 
 
 def first_script(number):

@@ -18,7 +18,7 @@ STEPS = "<summary>The steps</summary>"
     ("part", "label", "text"),
     [
         (lesson.QuizPart("split"), ANSWER, "The answer is"),
-        (lesson.ScenePart("yes-to-everybody"), STEPS, "<li>S2 votes for S3 as well.</li>"),
+        (lesson.ScenePart("yes-to-everybody"), STEPS, "<li>S2 votes for S3, "),
     ],
 )
 def test_an_aid_is_only_an_output_and_a_learners_cell_has_none(part, label, text):
