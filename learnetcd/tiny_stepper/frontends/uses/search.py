@@ -24,6 +24,7 @@ from learnetcd.recipes.system.history import LEADER, Event, Fault, Place, Verdic
 from learnetcd.recipes.system.mistakes import checking_lines, mistake
 from learnetcd.tiny_stepper.frontends.uses.simulation import (
     HANDOVER_S,
+    HEARTBEAT_MS,
     MEMBER_OF,
     Simulation,
     simulated_sources,
@@ -265,7 +266,9 @@ def _successor(events: Sequence[Event], name: str) -> str:
 
 def _restart_at_lagging_member(at: Fault, name: str) -> Plan:
     """A program sees newer values at another member, and then reads its own member's again."""
+    # The member first learns that the write is committed, so that it has a value to go back to.
     cut = at._replace(verb="cut", target=name + MEMBER_OF, lasts_s=FAILOVER_S + 2)
+    cut = cut._replace(delay_s=HEARTBEAT_MS / 1000 + MARGIN_S)
     return cut, at._replace(verb="kill", target=name, delay_s=FAILOVER_S, lasts_s=1)
 
 
