@@ -27,7 +27,6 @@ MEMBER_FAULTS = {
     "cut": ("is cut off from the other members", "cut off"),
     "heal": ("is reconnected", "back"),
 }
-MAX_NAMED_KEYS = 3
 RANDOM_OR_PADDING = re.compile(r"\b0{4,}(?=\d)|(?P<id>\b(?=\d*[a-f])[0-9a-f]{8,}\b)")
 
 
@@ -71,8 +70,8 @@ def response_event(request: Request, *, is_direct: bool) -> Event:
         is_one = message.keys == api.only(message.keys.start)
         outcome = "".join(map(repr, values)) or "nothing" if is_one else count(len(values), "key")
         action += f", and finds {outcome}"
-        if not is_one and 0 < len(found) <= MAX_NAMED_KEYS:
-            action += f" ({', '.join(text_of(kv.key) for kv in found)})"
+        if not is_one and len(found) == 1:
+            action += f" ({text_of(found[0].key)})"
     elif isinstance(message, api.Watch):
         outcome = f"from {message.start_revision}"
     elif isinstance(message, api.Put) and is_direct:
