@@ -21,7 +21,7 @@ EXEMPT = {
     "real_kubernetes/compare_tiny.py",
 }
 
-VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all)\b")
+VIRTUAL_TIME = re.compile(r"\b(MockClock|run_program|run_on_cluster|heal_all|check_client)\b")
 """In a file that uses one of these, `trio.sleep` takes no real time."""
 VIRTUAL_TIME_FILES = (
     "client/faults.py",
@@ -30,6 +30,7 @@ VIRTUAL_TIME_FILES = (
     "tiny/test_v3_member.py",
     "tiny/test_v3_promises.py",
     "tiny/test_v3_without_log.py",
+    "tiny_stepper/reported_client_bugs.py",
 )
 
 MAY_MEASURE_TIME = {

@@ -3,6 +3,7 @@
 import re
 import subprocess
 import sys
+from dataclasses import replace
 from io import BytesIO
 from pathlib import Path
 
@@ -144,7 +145,7 @@ def test_a_readme_lists_the_chapters_in_reading_order(folder):
 def test_a_scene_that_an_earlier_printed_chapter_shows_is_not_drawn_again():
     scene, chapter = lesson.ScenePart("fig8"), chapter_by_number(8)
     assert [*printed_chapter.repeated_figures([chapter])] == [{}]
-    _, repeats = printed_chapter.repeated_figures([chapter, chapter])
+    _, repeats = printed_chapter.repeated_figures([chapter, replace(chapter, number=9)])
     assert repeats[scene] == 8
     text = printed_chapter.ChapterPrinter(chapter, repeats).part(scene)
     assert '#page-of("figure-8-fig8-False")' in text

@@ -222,8 +222,7 @@ def test_a_chapter_can_be_read_in_the_terminal(capsys: pytest.CaptureFixture[str
     out = capsys.readouterr().out
     assert "\n    def " in out
     assert "## Summary" in out
-    after = next(chapter for chapter in chapters() if chapter.number > 3)
-    assert f"Next: chapter {after.number}, {after.title}." in out
+    assert "Next, build it: A server and a store." in out
     assert "{term}" not in out
 
 
@@ -324,7 +323,7 @@ def test_a_folder_keeps_a_path_that_can_no_longer_be_selected(
         main(["lesson", "path", "builder"])
     assert "operator" in capsys.readouterr().err
     assert main(["lesson"]) == 0
-    assert "Next: Predict the leader [next_leader]" in capsys.readouterr().out
+    assert "lesson check count_votes --watch" in capsys.readouterr().out
     for id_ in progress.ids():
         progress.for_exercise(id_).skipped = id_.partition(".")[0] in ("3", "4", "5", "8", "9")
     progress.save()

@@ -59,16 +59,17 @@ def test_an_editor_and_a_form_leave_stills(stills: list[str]):
 
 
 def test_a_wrong_answer_opens_a_player_unless_the_next_cell_has_that_run(lesson: Lesson):
-    card = lesson.quiz("who_is_needed")
-    players = {}
-    for letter, text in zip("ABC", card.buttons.question["options"], strict=True):
-        card.answer(letter)
-        players[text] = [player.bridge.session.view().scene for player in card.children[1:]]
-    assert players == {
-        "After 20 ms.": [],
-        "After 35 ms.": [],
-        "At once, because it was first.": ["empty-log-refused"],
-    }
+    def titles_of_players(quiz):
+        card = lesson.quiz(quiz)
+        titles = []
+        for letter in "ABC":
+            card.answer(letter)
+            titles += (player.bridge.script()["title"] for player in card.children[1:])
+        return titles
+
+    assert titles_of_players("who_is_needed") == []
+    title = "The timer after a rejected vote request (on our etcd)"
+    assert titles_of_players("who_waits_afresh") == [title, title]
 
 
 def test_questions_reopen_with_their_saved_answers(lesson: Lesson):

@@ -420,7 +420,7 @@ If the file's guarantee fails, it prints the story with the fewest faults, and e
 status 1.
 """,
         examples="""\
-  learnetcd check client --example lock > mine.py   a file to start from
+  learnetcd check client --example lock             print a file to start from
   learnetcd check client mine.py                    up to half a minute
   learnetcd tui --scenario mine.py                  step through the run that fails
 """,
