@@ -51,11 +51,26 @@ def test_an_edit_breaks_a_rule_and_is_marked_in_the_code():
     assert marked == set(zip("-+", ANY_CANDIDATE, strict=True))
 
 
-def test_our_method_stands_in_for_a_students_and_gives_no_solution_away(own_copy):
+def test_our_method_stands_in_for_a_students_whose_other_lines_keep_their_numbers(own_copy):
     cluster = elect_two_leaders(TinyCluster(own_copy, edit=ANY_CANDIDATE))
     assert cluster.violations
-    summaries = {beat.code.summary for beat in cluster._run.beats() if beat.code}
-    assert {STAND_IN, "Later."} <= summaries
+    views = {beat.code.summary: beat.code for beat in cluster._run.beats() if beat.code}
+    marked = [(line.edit, line.text.strip()) for line in views[STAND_IN].lines if line.edit]
+    assert marked == list(zip("-+", ANY_CANDIDATE, strict=True))
+    (head,) = views["Later."].lines
+    assert "def count_vote" in (own_copy / "raft.py").read_text().split("\n")[head.number - 1]
+
+
+@pytest.mark.parametrize("is_ours", [False, True])
+def test_an_edit_of_an_unsolved_method_shows_only_its_own_line(own_copy, is_ours):
+    if is_ours:
+        shutil.copy(FOLDER / "raft.py", own_copy)
+    notes = {"Raft.count_vote": "Later.", "Raft.handle_vote_request": "Yours to write."}
+    (own_copy / FOLDS_FILE).write_text(json.dumps({"raft.py": notes}))
+    cluster = elect_two_leaders(TinyCluster(own_copy, edit=ANY_CANDIDATE))
+    assert cluster.violations
+    assert not any(moment.edited_code for moment in cluster._run.moments)
+    assert {line.text.strip() for line in code_lines(cluster) if line.edit} == {ANY_CANDIDATE[1]}
     shown = "".join(line.text for line in code_lines(cluster))
     assert "up_to_date" not in shown
     assert "self.quorum" not in shown

@@ -53,7 +53,7 @@ def shown_round(moments: Sequence[Moment]) -> Round:
         bounds = [*(start - first for start in written.starts), len(moments)]
         parts = [moments[start:end] for start, end in pairwise(bounds)]
         rounds = [round_of(part) for part in parts]
-        _, main, told = _round_about(written.about, parts) or _last_event(rounds)
+        _, main, told = _round_about(written, parts) or _last_event(rounds)
         beat = _with_evidence(_join([one.beat for one in rounds], told), main, moments)
     beat = replace(beat, caption=written.caption, written_caption=written.caption)
     if written.why:
@@ -65,24 +65,42 @@ def shown_round(moments: Sequence[Moment]) -> Round:
     return Round(first, main, beat)
 
 
-def _round_about(function: str, parts: Sequence[Sequence[Moment]]) -> Round | None:
-    """The last step that has called a function, with its round. A copy may not have that."""
+def _round_about(written: Written, parts: Sequence[Sequence[Moment]]) -> Round | None:
+    """The last step that has called a caption's function, with its round. A copy may lack that."""
+    function = written.about
     if not function:
         return None
     steps = [(step, part) for part in reversed(parts) for step in reversed(part)]
-    own = ((step, part, step.beat.code) for step, part in steps)
-    others = ((step, part, code) for step, part in steps for code in _outlined_calls(step))
+    # If the picture shows one member, the caption is about that one, unless only others call it.
+    shown = [
+        (one, part) for one, part in steps if one.outline and one.outline.member == written.member
+    ]
     helper = None  # a copy may have moved the function's work into one of its own
-    for step, part, code in chain(own, others):
-        if code and code.function == function:
+    for step, part, code in chain(_calls_in(shown), _calls_in(steps)):
+        if code.function == function:
             return _round_with(code, step, part)
-        if code and not helper and function in (caller.function for caller in code.callers[-1:]):
+        if not helper and function in (caller.function for caller in code.callers[-1:]):
             helper = code, step, part
     return _round_with(*helper) if helper else None
 
 
+def _calls_in(
+    steps: Sequence[tuple[Moment, Sequence[Moment]]],
+) -> Iterator[tuple[Moment, Sequence[Moment], CodeView]]:
+    """Each step's own call, and then the others in their outlines."""
+    yield from ((step, part, step.beat.code) for step, part in steps if step.beat.code)
+    yield from ((step, part, code) for step, part in steps for code in _outlined_calls(step))
+
+
 def _round_with(code: CodeView, step: Moment, part: Sequence[Moment]) -> Round:
-    return Round(part[0].beat.last, step, replace(merge(part, step), code=code))
+    """A view with room for the tasks shows the outline's selected call, so that must agree."""
+    beat = replace(merge(part, step), code=code)
+    calls = _outlined_calls(step)
+    alike = [at for at, call in enumerate(calls) if call.function == code.function]
+    if alike and (outline := step.outline):
+        position = max(alike, key=lambda at: (calls[at] == code, at == outline.position))
+        step = replace(step, outline=replace(outline, position=position))
+    return Round(part[0].beat.last, step, beat)
 
 
 def _outlined_calls(step: Moment) -> list[CodeView]:

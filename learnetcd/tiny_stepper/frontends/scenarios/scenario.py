@@ -52,7 +52,7 @@ class Scenario:
         """The same code, with this scenario's cluster size, logs and limits."""
         limits = replace(sources, snapshot_count=self.snapshot_count, max_entries=self.max_entries)
         if self.edit:
-            limits = with_edit(limits, *self.edit)
+            limits = with_edit(limits, *self.edit, is_scenes=True)
         return replace(limits, size=self.size, logs=self.logs, latency_ms=(0, 0), recording=None)
 
 

@@ -9,7 +9,7 @@ from learnetcd.tiny_stepper.narration.captions.membership import explain
 from learnetcd.tiny_stepper.narration.captions.words import kind_of
 from learnetcd.tiny_stepper.narration.code_view.noted_code import noted_code
 from learnetcd.tiny_stepper.narration.code_view.tree import tree_call
-from learnetcd.tiny_stepper.narration.code_view.v3 import HISTORY_WRITE, decisive_line, main_call
+from learnetcd.tiny_stepper.narration.code_view.v3 import decisive_line, main_call, telling_line
 from learnetcd.tiny_stepper.narration.step import Effect, Step
 from learnetcd.tiny_stepper.simulator.loading.changes import Change, with_marks
 from learnetcd.tiny_stepper.simulator.loading.folds import apply_folds
@@ -109,8 +109,8 @@ def _at_edit(view: CodeView) -> CodeView:
 
 def view_at(call: Call, member: str, sources: Sources, line: int, note: str) -> CodeView:
     """Show any call. If a line is given, it is the decisive one, and has a note for its value."""
-    line_of_write = STORE_WRITE.line_in(call) or HISTORY_WRITE.line_in(call)
-    view = _with_path(view_of(call, member, line=line or line_of_write), call)
+    marked = line or STORE_WRITE.line_in(call) or telling_line(call)
+    view = _with_path(view_of(call, member, line=marked), call)
     view = apply_folds(_noted(view, note) if line else view, sources.folds)
     return _with_file_names(with_marks(view, call, sources.changes))
 
@@ -196,13 +196,16 @@ def _landmarks(step: Step) -> list[Landmark]:
 
 
 def _routine_lines(step: Step) -> list[Landmark]:
-    """The line that explains a heartbeat or an acknowledgment that changes no role and no log."""
+    """The line that explains a heartbeat or a reply that changes no role and no log."""
     received = [kind_of(packet) for packet in step.received]
     sent = [kind_of(packet) for packet in step.sent]
     if step.cause == "tick" and not received and "heartbeat" in sent:
         return [Landmark(calls="broadcast_append")]
     if received == ["heartbeat"] and sent == ["ack"] and not step.received[0].is_probe:
         return [Landmark(calls="reset_election_timer")]
+    old, new = step.old.next_index or {}, step.new.next_index or {}
+    if sent == ["entry"] and any(index < old.get(peer, 0) for peer, index in new.items()):
+        return [Landmark(assigns="next_index")]  # the leader backs up
     if received == ["ack"] and not step.shown:
         if step.received[0].answers_heartbeat:
             return [Landmark(assigns="match_index")]

@@ -185,11 +185,16 @@ def _events_of_task(
 
 
 def _hidden_calls(step: Step, calls: Iterable[Call]) -> list[Call]:
-    """A commit would hide a snapshot, a tick its sending, and the next entry a withheld commit."""
+    """A commit would hide a snapshot, a tick its sending, and the next entry a withheld commit.
+
+    With v3, the store's work would hide a commit, and an election the restart of the leases.
+    """
     has_compacted = step.cause == "message" and step.new.log.snapshot != step.old.log.snapshot
     names = ["Member.take_snapshot", "Log.compact"] if has_compacted else []
-    if step.holds_back_commit:
+    if step.holds_back_commit or (step.effect == "commit" and step.new.keyspace):
         names.append("Raft.advance_commit")
+    if step.effect == "elected" and step.new.keyspace and step.new.keyspace.leases:
+        names.append("Clocks.__init__")
     return [call for call in calls if call.qualified_name in names or SENDS_SNAPSHOT.line_in(call)]
 
 

@@ -11,6 +11,8 @@ from learnetcd.view_model.code import Call
 from learnetcd.view_model.code.landmarks import Landmark
 
 HISTORY_WRITE = Landmark(method="put", calls="append")
+CLOCKS_START = Landmark(method="__init__", assigns="renewed_at")
+COMPARISON = Landmark(method="txn", calls="holds")
 LANDMARKS = (
     HISTORY_WRITE,
     Landmark(method="consult_clocks", calls="seconds_left"),
@@ -70,6 +72,14 @@ def decisive_line(step: Step, call: Call) -> int:
     if step.confirmed and call.function == "read_index":
         return 0
     return next(filter(None, (landmark.line_in(call) for landmark in LANDMARKS)), 0)
+
+
+def telling_line(call: Call) -> int:
+    """The line to mark in any call: a write, the clocks' start, or a comparison that has failed."""
+    if line := COMPARISON.line_in(call):
+        note = call.ran[call.source.statement_at(line)]
+        return line if note and note.text.endswith("False") else 0
+    return HISTORY_WRITE.line_in(call) or CLOCKS_START.line_in(call)
 
 
 def _name(packet: Packet) -> str:

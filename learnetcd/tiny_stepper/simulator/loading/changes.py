@@ -17,6 +17,8 @@ from learnetcd.util.edits import code_lines
 from learnetcd.view_model.code import Call, CodeLine, CodeView
 
 CONTEXT_LINES = 3
+SCENES_EDIT = "the scene's edit"
+BEFORE_SCENES_EDIT = "without the edit"
 
 
 class Change(NamedTuple):
@@ -29,6 +31,10 @@ class Change(NamedTuple):
     """The line after which the deleted ones belong."""
     deleted: tuple[str, ...]
     added: tuple[int, ...]
+    is_scenes: bool = False
+    """Whether a scene has made it, and not the user."""
+    note: str = ""
+    """What replaces the summary of its function."""
 
     def is_in(self, call: Call) -> bool:
         """Whether it lies in a call's function."""
@@ -66,6 +72,7 @@ def with_marks(view: CodeView, call: Call | None, changes: Sequence[Change]) -> 
         if call and change.is_in(call):
             view = _split_comment(view, call.source.lines, change.position)
             view = _marked(view, change, call.definition.col_offset)
+            view = replace(view, summary=change.note or view.summary)
     return view
 
 
@@ -82,7 +89,8 @@ def view_of_changes(changes: Sequence[Change], texts: Mapping[str, str]) -> Code
         )
     }
     shown = tuple(line for line in lines if line.number in near and line.text)
-    view = CodeView("", file_name(path), (), "Your edit", shown)
+    title = SCENES_EDIT.capitalize() if changes[0].is_scenes else "Your edit"
+    view = CodeView("", file_name(path), (), title, shown)
     for change in changes:
         view = _marked(view, change, indent=0)
     dedented = dedent("\n".join(line.text for line in view.lines)).split("\n")
@@ -111,7 +119,13 @@ def _split_comment(view: CodeView, source: Sequence[str], position: int) -> Code
 
 
 def _marked(view: CodeView, change: Change, indent: int) -> CodeView:
-    lines = [replace(one, edit="+") if one.number in change.added else one for one in view.lines]
+    added, deleted = (SCENES_EDIT, BEFORE_SCENES_EDIT) if change.is_scenes else ("", "")
+    lines = [
+        replace(one, edit="+", value=added or one.value) if one.number in change.added else one
+        for one in view.lines
+    ]
     place = next((at for at, one in enumerate(lines) if one.number > change.position), len(lines))
-    lines[place:place] = [CodeLine(0, text[indent:], edit="-") for text in change.deleted]
+    lines[place:place] = [
+        CodeLine(0, text[indent:], value=deleted, edit="-") for text in change.deleted
+    ]
     return replace(view, lines=tuple(lines))

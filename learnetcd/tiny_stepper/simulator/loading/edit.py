@@ -8,28 +8,43 @@ from difflib import get_close_matches
 from pathlib import Path
 
 from learnetcd.errors import UserError
-from learnetcd.tiny_stepper.simulator.loading.changes import find_changes
-from learnetcd.tiny_stepper.simulator.loading.folds import FOLDS_FILE, Fold, Function, methods_in
+from learnetcd.tiny_stepper.simulator.loading.changes import SCENES_EDIT, find_changes
+from learnetcd.tiny_stepper.simulator.loading.folds import Fold, Function, methods_in, read_notes
 from learnetcd.tiny_stepper.simulator.loading.imports import file_name
 from learnetcd.tiny_stepper.simulator.loading.sources import Sources, check_syntax
 
-STAND_IN = "Your method lacks the edited code, so ours runs in its place."
+STAND_IN = "The edit was written for our version of this method, so ours runs here."
 
 
-def with_edit(sources: Sources, old: str, new: str) -> Sources:
+def with_edit(sources: Sources, old: str, new: str, *, is_scenes: bool = False) -> Sources:
     """Replace some code that occurs exactly once. No file changes."""
     if sources.raft or sources.member:
         raise UserError("edit= cannot change a class that is given as raft= or member=.")
-    if not _places(sources, old):
+    needs_ours = not _places(sources, old)
+    if needs_ours:
         sources = _with_our_method(sources, old)
     path, line = _only_place(sources, old)
     edited = _with_text(sources, path, sources.texts[path].replace(old, new), line)
     check_syntax({path: edited.texts[path]})
-    # A copy is compared only with itself, because our lines may be an exercise's solution.
-    earlier = sources.original() if sources.changes else sources
-    changes = () if _is_folded(sources, path, line) else find_changes(earlier.texts, edited.texts)
     names = tuple(dict.fromkeys([*sources.edited, file_name(path)]))
-    return replace(edited, edit=(old, new), edited=names, changes=changes)
+    edited = replace(edited, edit=(old, new), edited=names)
+    new_lines = tuple(range(line, line + new.count("\n") + 1))
+    if fold := _fold_around(sources, path, line):  # the deleted line is the exercise's answer
+        remark = SCENES_EDIT if is_scenes else "the edit"
+        opened = replace(fold, edited_lines=new_lines if new.strip() else (), remark=remark)
+        folds = tuple(opened if one == fold else one for one in edited.folds)
+        return replace(edited, folds=folds, changes=())
+    # A copy is compared only with itself, because our lines may be an exercise's solution.
+    earlier = sources.original() if sources.changes and not needs_ours else sources
+    changes = [
+        change._replace(is_scenes=is_scenes, note=STAND_IN if needs_ours else "")
+        if earlier is sources or (change.path == path and line in change.added)
+        else change
+        for change in find_changes(earlier.texts, edited.texts)
+    ]
+    if needs_ours:
+        changes += (one for one in sources.changes if one.path != path or one.line < line)
+    return replace(edited, changes=tuple(changes))
 
 
 def _places(sources: Sources, code: str) -> list[tuple[str, int]]:
@@ -66,13 +81,17 @@ def _with_our_method(sources: Sources, code: str) -> Sources:
     own = methods_in(sources.texts[path])
     for name, method in methods_in(original.texts[path]).items():
         if name in own and line in _numbers_of(method):
-            ours, theirs = _numbers_of(method), _numbers_of(own[name])
+            first = min(part.lineno for part in (method, *method.decorator_list))
+            body = original.texts[path].split("\n")[first - 1 : method.end_lineno]
+            # Ours overrides theirs from the end of the class, so their lines keep their numbers.
+            prefix = name.partition(".")[0] + "."
+            end = max(_numbers_of(own[other])[-1] for other in own if other.startswith(prefix))
             lines = sources.texts[path].split("\n")
-            body = original.texts[path].split("\n")[ours.start - 1 : ours.stop - 1]
-            lines[theirs.start - 1 : theirs.stop - 1] = body
-            sources = _with_text(sources, path, "\n".join(lines), theirs.start)
-            if (Path(sources.paths["raft"]).parent / FOLDS_FILE).exists():  # the course's copy
-                fold = Fold(file_name(path), theirs.start, STAND_IN)
+            lines[end:end] = body
+            sources = _with_text(sources, path, "\n".join(lines), end)
+            notes = read_notes(Path(sources.paths["raft"]).parent).get(file_name(path), {})
+            if name in notes:  # its exercise is unsolved
+                fold = Fold(file_name(path), end + 1 + method.lineno - first, notes[name])
                 sources = replace(sources, folds=(*sources.folds, fold))
     return sources
 
@@ -87,10 +106,11 @@ def _with_text(sources: Sources, path: str, text: str, line: int) -> Sources:
     return replace(sources, texts={**sources.texts, path: text}, folds=tuple(folds))
 
 
-def _is_folded(sources: Sources, path: str, line: int) -> bool:
-    starts = {fold.line for fold in sources.folds if Path(path).match(fold.file_name)}
+def _fold_around(sources: Sources, path: str, line: int) -> Fold | None:
     methods = methods_in(sources.texts[path]).values()
-    return any(method.lineno in starts and line in _numbers_of(method) for method in methods)
+    starts = [method.lineno for method in methods if line in _numbers_of(method)]
+    folds = (fold for fold in sources.folds if Path(path).match(fold.file_name))
+    return next((fold for fold in folds if fold.line in starts), None)
 
 
 def _numbers_of(method: Function) -> range:

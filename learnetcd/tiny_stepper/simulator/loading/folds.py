@@ -27,12 +27,25 @@ class Fold:
     file_name: str
     line: int
     note: str
+    edited_lines: tuple[int, ...] = ()
+    """The lines that an edit has put into it. They are not the answer, so they stay visible."""
+    remark: str = ""
+    """What stands beside those."""
+
+
+def read_notes(folder: Path) -> dict[str, dict[str, str]]:
+    """Return the notes of the unsolved exercises' methods, by file. Most folders have none."""
+    try:
+        notes = json.loads((folder / FOLDS_FILE).read_bytes())
+        return {name: dict(methods) for name, methods in notes.items()}
+    except OSError, ValueError, TypeError, AttributeError:
+        return {}
 
 
 def read_folds(folder: Path, texts: Mapping[str, str]) -> tuple[Fold, ...]:
     """Return a folder's folds, given the text of each file by its path. Most folders have none."""
+    notes = read_notes(folder)
     try:
-        notes = json.loads((folder / FOLDS_FILE).read_bytes())
         own = {path: text for path, text in texts.items() if folder in Path(path).parents}
         by_name = {Path(path).relative_to(folder).as_posix(): text for path, text in own.items()}
         names = [name for name in notes if name in by_name]  # `v3/` may not be running
@@ -51,10 +64,17 @@ def folds_in(file_name: str, text: str, notes: Mapping[str, str]) -> Iterator[Fo
 
 
 def apply_folds(view: CodeView, folds: Sequence[Fold]) -> CodeView:
-    """Reduce the view of a folded method to its first line."""
+    """Reduce the view of a folded method to its first line, and the lines of any edit."""
     for fold in folds:
         if Path(view.path).match(fold.file_name) and view.lines[0].number == fold.line:
-            return replace(view, lines=view.lines[:1], whole_lines=(), method="", summary=fold.note)
+            edited = (
+                replace(line, edit="+", value=fold.remark, is_decisive=line.ran)
+                for line in view.lines[1:]
+                if line.number in fold.edited_lines
+            )
+            return replace(
+                view, lines=(view.lines[0], *edited), whole_lines=(), method="", summary=fold.note
+            )
     return view
 
 

@@ -137,7 +137,7 @@ def two_reads(driver: Driver) -> Script:
         response.state == "ok",
         driver[S3].log.last_index < driver[S1].log.last_index,
         why="The link to S3 is slow, but S1 and S2 are a majority.",
-        about="handle_append_reply",
+        about="advance_commit",
     )
     read = yield from bob.ask(LOCAL_READ)
     driver.say(
@@ -206,6 +206,7 @@ def slow_disks(driver: Driver) -> Script:
     driver.say(
         "The fsync finishes at last, and Bob's write can be replicated, committed and applied.",
         response.state == "ok",
+        why="A write cannot be faster than the fsyncs that it waits for.",
     )
 
 
@@ -223,7 +224,12 @@ def three_counters(driver: Driver) -> Script:
     driver.say("The leader, S1, crashes.")
     yield from driver.time_out(S3)
     yield from driver.wait(lambda: driver.moment.leader)
-    driver.say("S3 wins the election for term 2.", leads(driver, S3, term=2), is_key=True)
+    driver.say(
+        "S3 wins the election for term 2.",
+        leads(driver, S3, term=2),
+        why="Every election starts a new term, and each voter saves that term with its vote.",
+        is_key=True,
+    )
     yield from driver.wait(lambda: driver[S2].log.last_index > index)
     driver.say(
         "S3 begins its term with an empty entry, called a no-op.",

@@ -42,7 +42,7 @@ def crash_durability(driver: Driver) -> Script:
         "Now x=1 is synced. The next entry, y=2, is written but not synced yet.",
         driver[S2].durable.last_index == 2,
         why=SAVE_FIRST,
-        about="write_and_sync",
+        about="run",
         is_key=True,
     )
     yield from driver.crash(S2)
@@ -91,6 +91,7 @@ def all_crash(driver: Driver) -> Script:
     driver.say(
         "They restart, and each reads x=1 from its disk.",
         all(driver[name].log.last_index == 2 for name in NAMES),
+        why="The WAL has the entries, but does not say which of them are committed.",
         is_key=True,
     )
     yield from win_election(driver, S3)

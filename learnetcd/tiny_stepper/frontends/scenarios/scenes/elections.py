@@ -23,6 +23,7 @@ ANY_CANDIDATE = "This voter grants every request, whether or not it has already 
 HEARTBEATS = "A leader's heartbeats reset the others' election timers, so that none runs out."
 HIGHER_TERM = "A member that sees a higher term than its own adopts it, and becomes a follower."
 RANDOM_TIMEOUTS = "The voting rules provide safety. Random timeouts only make an election end soon."
+SAVED_STATE = "A member saves its term, its vote and its log, but not its role."
 TIMER_RUNS_ON = "Otherwise, a candidate that cannot win could hold back one that can, forever."
 
 
@@ -93,6 +94,7 @@ def first_leader(driver: Driver) -> Script:
     driver.say(
         "S2 restarts as a follower, with the term and the vote from its disk.",
         (driver[S2].role, driver[S2].term, driver[S2].voted_for) == ("follower", 1, S2),
+        why=SAVED_STATE,
     )
     yield from driver.wait(lambda: have_one_log(driver))
     yield from driver.sync()
@@ -123,7 +125,9 @@ def vote_memory(driver: Driver) -> Script:
     driver.say("S2 crashes, and loses everything in its memory.")
     yield from driver.restart(S2)
     driver.say(
-        "S2 restarts, and reads from its disk that it voted for S1.", driver[S2].voted_for == S1
+        "S2 restarts, and reads from its disk that it voted for S1.",
+        driver[S2].voted_for == S1,
+        why=SAVED_STATE,
     )
     yield from driver.time_out(S3)
     yield from driver.sync()

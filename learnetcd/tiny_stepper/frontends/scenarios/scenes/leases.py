@@ -110,7 +110,7 @@ def v3_lease_new_leader(driver: Driver) -> Script:
         leads(driver, S2, term=2),
         "owner" in stored(driver, S2),
         why=RESTARTED,
-        about="step",
+        about="__init__",
         is_key=True,
         labels={"Ann": "was 0.5 s; now the full 2 s", "owner": "would have expired by now"},
     )

@@ -213,6 +213,7 @@ def read_new_leader(driver: Driver) -> Script:
         "Committing the no-op also commits x=1.",
         stored(driver, S2) == {"x": "1"},
         why=OWN_TERM,
+        about="advance_commit",
     )
     yield from driver.run(0)
     driver.say(

@@ -159,6 +159,7 @@ def log_backtracking(driver: Driver) -> Script:
     driver.say(
         "S1 backs up, and sends the entries after entry 2.",
         _next_index(driver) == 3,
+        about="handle_append_reply",
         labels={S2: "← previous entry: 2, term 3"},
     )
     yield from driver.deliver(S1, S2)
@@ -166,6 +167,7 @@ def log_backtracking(driver: Driver) -> Script:
     driver.say(
         "Entry 2 differs too, so S1 backs up again, and sends the entries after entry 1.",
         _next_index(driver) == 2,
+        about="handle_append_reply",
         labels={S2: "← previous entry: 1, term 1"},
         is_key=True,
     )
