@@ -31,6 +31,7 @@ VIRTUAL_TIME_FILES = (
     "tiny/test_v3_promises.py",
     "tiny/test_v3_without_log.py",
     "tiny_stepper/reported_client_bugs.py",
+    "tiny_stepper/test_learners_project.py",
 )
 
 MAY_MEASURE_TIME = {

@@ -65,12 +65,12 @@ def test_watch_mode_waits_for_a_key_before_the_next_exercise(
     monkeypatch.setattr(file_watch, "wait", wait)
     assert main(["lesson", "check", "3.2", "--watch"]) == 0
     names = [name for name, _ in seen]
-    assert names == [*["2_split_vote.txt"] * 4, "4_two_leaders.txt"]
-    assert "Not yet: Cause a split vote [split_vote]" in seen[0][1]
-    assert "Done: Cause a split vote [split_vote]" in seen[1][1]
+    assert names == [*["2_split_vote.txt"] * 4, "quiz.txt"]
+    assert "Not yet: Cause a split vote" in seen[0][1]
+    assert "Done: Cause a split vote" in seen[1][1]
     assert "[Enter] next" in seen[2][1]
     assert "Hint 1 of 3" in seen[3][1]
-    assert "Not yet: Elect two leaders in one term [two_leaders]" in seen[4][1]
+    assert "[3.quiz]" in seen[4][1]
 
 
 def test_a_save_during_a_check_is_checked_too(tmp_path, monkeypatch, capsys):

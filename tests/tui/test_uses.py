@@ -1,7 +1,5 @@
 """`learnetcd tui --scenario discovery`, as a user sees it."""
 
-import asyncio
-
 import pytest
 
 from learnetcd import UserError, cli
@@ -12,7 +10,7 @@ from learnetcd_tui.app.use_application import UseApplication, open_use
 from learnetcd_tui.narrate_tiny import Narrator
 from learnetcd_tui.option_names import USES, selects_tiny, selects_use
 from tests.support.paths import ROOT
-from tests.support.waiting import TIMEOUT_S
+from tests.support.waiting import eventually
 from tests.tui.terminal_user import use
 
 
@@ -66,10 +64,7 @@ def test_saving_a_fix_searches_again_and_a_mistake_names_its_line(tmp_path):
     run, build = open_client(parse("--scenario", path), None, 1)
 
     async def wait_for(user, words):
-        async with asyncio.timeout(TIMEOUT_S):
-            while words not in user.screen:
-                await user.type()
-                await asyncio.sleep(0.05)
+        await eventually(lambda: words in user.screen, lambda: user.screen)
 
     async def scenario(user):
         await user.type("end")

@@ -9,9 +9,7 @@ from dataclasses import replace
 from learnetcd.tiny_stepper.narration.beats.data import with_data
 from learnetcd.tiny_stepper.narration.beats.frames import client_of
 from learnetcd.tiny_stepper.narration.beats.moment import Moment, Written
-from learnetcd.tiny_stepper.narration.beats.requests import with_requests
 from learnetcd.tiny_stepper.narration.inside import with_inside
-from learnetcd.tiny_stepper.narration.inside.memory import with_memory
 from learnetcd.tiny_stepper.runs.long_beats import shown_round, with_caption
 from learnetcd.tiny_stepper.runs.request_rounds import ends_request, request_so_far
 from learnetcd.tiny_stepper.runs.rounds import Round
@@ -58,11 +56,15 @@ def in_picture(beat: Beat, moments: Sequence[Moment], picture: str, member: str 
     if picture == DATA:
         beat = with_data(beat, moments, member)
     elif picture == REQUESTS:
-        beat = with_requests(beat, moments)
+        from learnetcd.tiny_stepper.narration.beats import requests  # lazy: few runs show it
+
+        beat = requests.with_requests(beat, moments)
     elif picture == INSIDE:
         beat = with_inside(beat, moments, member)
     elif picture == MEMORY:
-        beat = with_memory(beat, moments, member)
+        from learnetcd.tiny_stepper.narration.inside import memory  # lazy, as above
+
+        beat = memory.with_memory(beat, moments, member)
     if written and written.labels and _is_scenes_view(beat, written, picture, member):
         beat = with_labels(beat, written.labels)
     if picture == LOGS:  # its rows take the members' labels

@@ -11,7 +11,6 @@ from learnetcd.tiny.v3 import api
 from learnetcd.tiny_stepper.drawing.frames.v3_board import draw_store
 from learnetcd.tiny_stepper.drawing.frames.v3_clients import Cursor, Exchange, Replica
 from learnetcd.tiny_stepper.drawing.frames.v3_keyspace import version_of
-from learnetcd.tiny_stepper.narration.beats.beliefs import draw_beliefs
 from learnetcd.tiny_stepper.narration.beats.moment import Moment
 from learnetcd.tiny_stepper.narration.beats.stores import (
     before_compaction,
@@ -119,7 +118,9 @@ def _draw(moments: Sequence[Moment], member: str, since: Moment, shows_lag: bool
         down = BoardRow("empty", "", notes=(Text(f"{state.name} is down", "bad"),))
         return build_board(REVISION_AXIS, [""], [down])
     if moments[0].is_scripted:
-        return draw_beliefs(store, moments, since)
+        from learnetcd.tiny_stepper.narration.beats import beliefs  # lazy: only scenes need it
+
+        return beliefs.draw_beliefs(store, moments, since)
     # A client's later request replaces its earlier one, and a resumed watch its predecessor.
     calls: dict[object, Request] = {}
     watches: dict[object, Request] = {}
