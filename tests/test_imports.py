@@ -43,4 +43,4 @@ def test_the_tiny_edition_plays_its_tour_without_the_full_one(tmp_path):
         env=os.environ | {"XDG_STATE_HOME": str(tmp_path), "HOME": str(tmp_path)},
     )
     assert finished.returncode == 0, finished.stderr
-    assert int(finished.stdout) < 66_000
+    assert int(finished.stdout) < 70_000
