@@ -224,8 +224,7 @@ def test_a_lesson_opens_with_its_cluster():
     app = new_app(lessons=lessons)
     screen = screen_after(app, "s", "lessons", "enter", "election", "enter")
     assert "Leader election" in screen
-    assert app.controller.session.view().scene
-    assert next(branch.name for branch in app.controller.session.branches()) == "main"
+    assert app.scene.name == "yes-to-everybody"
 
 
 def test_the_command_line_knows_where_the_lessons_are():

@@ -80,7 +80,8 @@ def new_key(monkeypatch):
     """One more key than the table began with, whatever has been added to it since."""
     key = Key("percent_sign", "%", "crash_last", "break", "knock out the last member")
     rows = [row for row in TINY_KEYS if row.key.label in ("0", "F", "Y", "*") or row.key in KEYS]
-    monkeypatch.setattr(tiny_application, "TINY_KEYS", (*rows, TinyKey(key, crash_last)))
+    table = (*rows, TinyKey(key, crash_last))
+    monkeypatch.setattr(tiny_application.TinyApplication, "key_table", table)
     return key
 
 
