@@ -16,7 +16,7 @@ from learnetcd_lectures.catalogue import lecture_names
 from learnetcd_lessons.checks.exercise import Predict
 from learnetcd_lessons.content.chapter import chapters
 from learnetcd_lessons.terminal.pages import played, played_round
-from tests.lectures.helpers import rehearsed_lecture
+from tests.lectures.helpers import FULL, rehearsed_lecture
 from tests.suite.tiers import IS_LONG
 
 COVERING = (
@@ -69,7 +69,8 @@ def find_runs() -> Iterator[tuple[str, Callable[[], list[Session]]]]:
             if isinstance(exercise, Predict):
                 yield f"exercise {chapter.id_of(exercise)}", partial(prediction_runs, exercise)
     for name in lecture_names():
-        yield f"lecture {name}", partial(lecture_runs, name)
+        # `election` has no session, but users' copies of it have.
+        yield f"lecture {name}", partial(lecture_runs, FULL if name == "election" else name)
 
 
 RUNS = dict(find_runs())
