@@ -90,7 +90,7 @@ def test_cells_show_what_they_printed_and_scenes_their_runs(published: Path):
     text = (published / "03_leader_election.html").read_text()
     assert "timeout (150, 155): median" in text
     assert 'alt="5 ms of randomness' in text
-    assert text.count("<img ") == 4  # the roles, a run, the student's etcd and the plot
+    assert text.count("<img ") == 3  # the roles, the student's etcd and the plot
     assert 'data-run="tiny.first-leader"' in text
 
 
