@@ -1,4 +1,4 @@
-# gets: sends previous_index=1, but its log ends at index 0
+# gets: It leaves out entry 1, the next one that S2 needs.
 def send_append(self: Raft, peer: str) -> None:
     snapshot = self.log.snapshot
     if self.next_index[peer] <= snapshot.index:  # chapter 12 explains this branch
