@@ -1,5 +1,6 @@
 """A store and its clients at the end of one beat, as an edition describes them."""
 
+from abc import ABC, abstractmethod
 from collections.abc import Mapping
 from dataclasses import dataclass
 
@@ -37,7 +38,7 @@ class StoreClient:
 
 
 @dataclass(frozen=True)
-class StoreRun:
+class StoreRun(ABC):
     """What is drawn. A subclass answers the questions that only its edition can."""
 
     store: Versions
@@ -49,13 +50,13 @@ class StoreRun:
     cut_off: int
     """A member that a partition keeps from the others' changes, or 0."""
 
+    @abstractmethod
     def countdown(self, lease: int, ttl_s: int) -> CountdownRing:
         """The time left on an existing lease, which only the leader's clock decides."""
-        raise NotImplementedError
 
+    @abstractmethod
     def had_lease(self, lease: int) -> bool:
         """Whether a lease existed at the start of the beat."""
-        raise NotImplementedError
 
     def has_expired(self, tombstone: Version, previous: Version | None) -> bool:
         """Whether a key was deleted because its time ran out, and not by a client."""

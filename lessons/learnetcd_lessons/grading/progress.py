@@ -184,7 +184,7 @@ class Progress:
         self.for_exercise(id_).skipped = True
 
     def _note_if_optional(self, id_: str) -> None:
-        """An exercise that is settled from now on no longer stands in for its method."""
+        """An exercise that is settled in this version no longer replaces its method."""
         is_predecessor = id_ in map(predecessor_of, ids_of(chapter_by_id(id_)))
         if is_predecessor and not self.is_done_or_skipped(id_):
             self.settled_as_optional.add(id_)
@@ -233,7 +233,7 @@ class Progress:
     def _is_due(self, ending: Ending) -> bool:
         """An ending is due after its chapter, or sooner for one who writes only the methods."""
         has_moved_on = any(self._has_begun(chapter_by_number(each)) for each in ending.beyond)
-        if ending is KUBECTL and self.has_reached(FINISH):  # the recording has stood in for it
+        if ending is KUBECTL and self.has_reached(FINISH):  # the recording has replaced it
             return False
         if self.has_reached(ending) or has_moved_on or ending.name in self.skipped_endings:
             return False
@@ -243,7 +243,7 @@ class Progress:
             position = inf
         if position > ending.chapter and self.builds_etcd():
             return True
-        if ending is FINISH and self.builds_etcd():  # it waits for all that the path requires
+        if ending is FINISH and self.builds_etcd():  # it waits for every required step
             return False
         ids = [id_ for id_ in ending.method_ids() if can_run_here(exercise_or_none(id_))]
         is_on_the_way = chapter_by_id(ids[-1]).number <= position <= ending.chapter
@@ -301,7 +301,7 @@ class Progress:
         ]
 
     def follows_methods(self) -> bool:
-        """Whether the learner, on the way to their last method, has ignored most other work."""
+        """Whether the learner, before their last method, has ignored most other work."""
         methods = {chapter.id_of(each) for each, chapter in method_exercises().items()}
         solved = {id_ for id_, state in self.by_id.items() if state.done}
         ids = [id_ for chapter in MAIN_ROUTE.chapters() for id_ in self.required_ids(chapter)]
@@ -335,7 +335,7 @@ class Progress:
         return ids
 
     def _applicable(self, ids: list[str]) -> list[str]:
-        """Leave out the exercises that cannot run here, or for which an earlier one stands in."""
+        """Leave out the exercises that cannot run here, or that an earlier exercise replaces."""
         ids = [id_ for id_ in ids if can_run_here(exercise_or_none(id_))]
         return [id_ for id_ in ids if not self._has_predecessor_instead(id_)]
 

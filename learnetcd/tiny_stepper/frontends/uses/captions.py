@@ -5,7 +5,7 @@ from learnetcd.recipes.system.history import Event
 OPENINGS = {
     "discovery": "Each key has a lease: a timer in etcd that deletes it, unless it is renewed.",
     "pubsub": "Each change in etcd has a number, its revision. Bob remembers his last one.",
-    "balance": "The proxy watches the list: etcd tells it of every change.",
+    "balance": "The proxy watches the list: etcd notifies it of every change.",
     "coordinate": "Bob reads the key, and then asks etcd for every change since that read.",
     "lock": "Each holder gets a higher number, its fencing token, which the storage checks.",
     "queue": "A worker only claims a job. The job stays in etcd until it is done.",
@@ -52,7 +52,7 @@ NAIVE_REASONS = {
     "balance": REASONS["balance"] | {"False": "The proxy never reads the list again."},
     "coordinate": {"no signal": "A signal between this read and Bob's wait will go unnoticed."},
     "lock": REASONS["lock"] | {"calls": UNCHECKED},
-    "queue": {"taken": "From now on, the job exists only in the worker's memory."},
+    "queue": {"taken": "The job now exists only in the worker's memory."},
     "election": REASONS["election"] | {"calls": UNCHECKED},
 }
 
@@ -72,7 +72,7 @@ EXPIRIES = {
 """By the owner's fault."""
 OUTCOMES = {True: "holds", False: "is BROKEN", None: "could not be checked"}
 MEMBERS = "etcd is three members with copies of the same keys. It works as long as two do."
-NEW_LEADER = "Nobody could renew without a leader, so each lease's timer starts afresh."
+NEW_LEADER = "Nobody could renew without a leader, so each lease's timer starts again."
 NO_MAJORITY = (
     "etcd needs two of its three members. Press Shift-U after a crash, or Shift-H after a cut."
 )
@@ -86,7 +86,7 @@ def opening_reason(use: str, *, naive: bool) -> str:
 
 
 def reason_for(event: Event, fault: str | None, use: str, *, naive: bool) -> str:
-    """`fault` is that of the event's program, or None if the event is not a program's."""
+    """`fault` is the fault of the event's program, or None if the event has no program."""
     if event.kind == "election":
         return NEW_LEADER
     if event.kind == "expiry":
